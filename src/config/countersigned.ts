@@ -9,7 +9,7 @@ import { meaningOf, withNewNames } from "./written.ts";
 /** Whole sections of the file. */
 const wholeSections: readonly string[] = [
   ...["clusters", "groups", "accounts", "reports", "onCall", "policy", "access", "breakglass", "identity", "retention"],
-  ...["runbooks", "schedules", "incidents"],
+  ...["runbooks", "schedules", "incidents", "agents"],
 ];
 
 /** Of `limits` only what decides whose groups count, and for how long they can be lent. */
@@ -40,7 +40,7 @@ export function isIncomplete(parts: JsonObject): boolean {
 export function completed(parts: JsonObject, file: JsonObject): JsonObject {
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
-  const leftOpen = Object.entries(countersignedIn(file)).filter(([name]) => !own.includes(name));
+  const leftOpen = Object.entries(countersignedIn(file)).filter(([name]) => !own.includes(name) && name !== "agents");
   return { ...Object.fromEntries(leftOpen), ...parts };
 }
 

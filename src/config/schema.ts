@@ -7,6 +7,7 @@
 import * as s from "../core/settings.ts";
 import { access } from "./sections/access.ts";
 import { accounts } from "./sections/accounts.ts";
+import { agents } from "./sections/agents.ts";
 import { need } from "./sections/approvals.ts";
 import { breakGlass } from "./sections/break-glass.ts";
 import { channels } from "./sections/channels.ts";
@@ -36,6 +37,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   channels,
   groups,
   identity,
+  agents,
   onCall,
   accounts,
   reports,

@@ -37,6 +37,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
   return {
     ...{ file, policySource, command, dataDirectory, channels, audit, http, limits, clusters, access },
     policy: { ...policy, digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(more), policySource)) },
+    agents: read.agents ?? null,
     onCall: onCallConfig(read.onCall),
     accounts: read.accounts,
     reports: reportConfigs(read.reports, read.policy.timeZone),

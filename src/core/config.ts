@@ -1,6 +1,7 @@
 // The configuration, checked and typed: what the one YAML file says.
 
 import type { AccessConfig } from "./access.ts";
+import type { AgentsConfig } from "./agent.ts";
 import type { ClusterName } from "./ids.ts";
 import type { IncidentsConfig } from "./incident.ts";
 import type { JsonObject } from "./json.ts";
@@ -72,6 +73,8 @@ export interface Config {
   readonly operations: OperationsConfig;
   /** How people sign in; null: nobody can, and Slack's directory is all that is known of them. */
   readonly identity: IdentityConfig | null;
+  /** null: agents are not let in. */
+  readonly agents: AgentsConfig | null;
   /** Words of the policy that match nothing, each with its line and what would be right. Absent: there are none. */
   readonly warnings?: readonly string[];
 }

@@ -1,4 +1,5 @@
 // Who somebody is: a Slack account, the human behind it, and how sure we are.
+import type { Agent } from "./agent.ts";
 import type { Loan } from "./delegation.ts";
 import type { GroupName, HumanId } from "./ids.ts";
 import { asHumanId } from "./ids.ts";
@@ -80,6 +81,8 @@ export interface Person {
   readonly alsoKnownAs?: readonly HumanId[];
   /** What an account of the configuration is called in every cluster. It writes only in a step that it takes for a person. */
   readonly runsAs?: { readonly user: string; readonly groups: readonly string[]; readonly isStep?: true };
+  /** The agent that asks with this person's token; absent where they ask themselves. */
+  readonly agent?: Agent;
 }
 
 /** What of a person a record keeps. */
@@ -87,6 +90,7 @@ export interface PersonRef {
   readonly human: HumanId;
   readonly userId: string;
   readonly name: string;
+  readonly agent?: Agent;
 }
 
 /** One human, one id: the linked subject counts; without one the Slack account does. */
@@ -101,5 +105,10 @@ export function isHuman(person: Pick<Person, "human" | "alsoKnownAs">, human: Hu
 }
 
 export function refOf(person: Person): PersonRef {
-  return { human: person.human, userId: person.account.userId, name: person.name };
+  return { human: person.human, userId: person.account.userId, name: person.name, ...agentIn(person) };
+}
+
+/** To be spread into whatever else stands for the same asker. */
+export function agentIn({ agent }: { readonly agent?: Agent }): { readonly agent?: Agent } {
+  return agent === undefined ? {} : { agent };
 }

@@ -22,6 +22,7 @@ export function startParts(source: JsonObject): JsonObject {
   return {
     ...Object.fromEntries(whole),
     ...(hasGithubWebhook(source) && { [pipelineSystem]: { webhook: true } }),
+    ...(source.agents !== undefined && { agents: true }),
     incidents: { alerts: at(source, "incidents", "alerts") !== undefined },
   };
 }

@@ -68,6 +68,8 @@ export interface Asker {
   readonly unknownGroups?: readonly GroupName[];
   /** Those of `groups` that are known too weakly for the top tiers. */
   readonly weakGroups?: readonly GroupName[];
+  /** The client id of the agent that asks for them; absent where they ask themselves. */
+  readonly agent?: string;
 }
 
 export function askerOf(person: Person): Asker {
@@ -81,6 +83,7 @@ export function askerOf(person: Person): Asker {
     subject: subject === null ? null : `${subject.issuer}#${subject.subject}`,
     ...(onCall === undefined ? {} : { onCall }),
     ...(unknownSchedules === undefined ? {} : { unknownSchedules }),
+    ...(person.agent === undefined ? {} : { agent: person.agent.client }),
   };
 }
 

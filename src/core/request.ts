@@ -1,4 +1,5 @@
 // A request: the stored record of one asked-for change, its votes and its end.
+import type { Proposed } from "./agent.ts";
 import type { BrokenGlass } from "./break-glass.ts";
 import type { Digest } from "./digest.ts";
 import type { HumanId, Nonce, RequestId } from "./ids.ts";
@@ -132,6 +133,8 @@ export interface Request {
   readonly beneficiary?: PersonRef;
   /** Absent of what a person typed. */
   readonly under?: Under;
+  /** Of what an agent proposed itself. `requester.agent` also stands in the steps and stages that follow from it. */
+  readonly proposed?: Proposed;
   /** The incident in whose channel it, or the request that it descends from, was requested. */
   readonly incident?: string;
   /** Of a private incident: who has a copy of its card in a direct message. */

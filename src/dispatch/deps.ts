@@ -49,7 +49,7 @@ export interface Deps {
   /** As it is accepted now: what can be granted, and for how long groups are lent, follows an accepted change at once. */
   readonly inForce: () => Pick<
     Config,
-    "access" | "limits" | "accounts" | "reports" | "runbooks" | "schedules" | "incidents"
+    "access" | "limits" | "accounts" | "reports" | "runbooks" | "schedules" | "incidents" | "agents"
   >;
   /** The policy in force now; the file may already hold another one that nobody has countersigned. */
   readonly policy: () => Policy;

@@ -1,0 +1,82 @@
+// What the MCP server asks of dispatch. Nothing here approves or executes, and nothing throws: a fault is the refusal `internal`.
+import type { Agent, AgentScope } from "../agent.ts";
+import type { Digest } from "../digest.ts";
+import type { RequestId } from "../ids.ts";
+import type { Message } from "../message.ts";
+import type { Subject } from "../person.ts";
+import type { Refusal } from "../refusal.ts";
+import type { RequestState } from "../request.ts";
+
+/** What a checked access token says. */
+export interface Bearer {
+  readonly subject: Subject;
+  readonly client: string;
+  readonly scopes: readonly AgentScope[];
+  readonly expiresAt: number;
+}
+
+export interface AgentCall {
+  readonly bearer: Bearer;
+  /** What the client calls itself; null where it does not say. */
+  readonly ownName: string | null;
+}
+
+export interface Proposal {
+  /** As people type it after `/ops`, in plain text: `rollback shop/checkout`. */
+  readonly command: string;
+  readonly manifest: string | null;
+  readonly reason: string;
+  /** The same key gives the same plan. null: only a change that still waits is found again. */
+  readonly key: string | null;
+}
+
+/** A request as its agent sees it. Every text but the ids may hold words of strangers. */
+export interface PlanView {
+  readonly id: RequestId;
+  /** A plan that changed its meaning has a new version and digest, and needs new votes. */
+  readonly version: number;
+  readonly digest: Digest;
+  readonly state: RequestState;
+  readonly isOver: boolean;
+  readonly title: string;
+  /** What it waits for, how it ended, or what was read back. */
+  readonly says: string;
+  readonly agent: Agent;
+  /** Redacted as in Slack. */
+  readonly diff: string;
+  readonly risks: readonly { readonly kind: string; readonly level: string; readonly says: string }[];
+  /** "2 of payments-leads or platform"; "" when nobody is waited for. */
+  readonly needs: string;
+  readonly canApprove: readonly string[];
+  readonly votes: readonly { readonly name: string; readonly choice: string; readonly reason: string | null }[];
+  readonly steps: readonly { readonly object: string; readonly state: string; readonly says: string }[];
+  readonly timesProposed: number;
+  readonly createdAt: number;
+  readonly expiresAt: number;
+  readonly endedAt: number | null;
+  /** Of its card; null until that is posted. */
+  readonly link: string | null;
+}
+
+/** Each call counts against the limits, needs its scope, and refuses a person whose Slack account is not linked. */
+export interface AgentDesk {
+  /** `command` begins with one of `agentReads`, and is plain text. The answer is the person's own in Slack. */
+  read(call: AgentCall, command: string, manifest: string | null): Promise<Message | Refusal>;
+  /** Durable when it resolves. It does not wait for votes. */
+  propose(call: AgentCall, proposal: Proposal): Promise<PlanView | Refusal>;
+  /** Waits until the plan is over, for at most `waitMs`. A plan of another person or client does not exist. */
+  plan(
+    call: AgentCall,
+    id: string,
+    wait?: { readonly ms: number; readonly signal: AbortSignal },
+  ): Promise<PlanView | Refusal>;
+  /** Only before it starts. Twice gives the same answer. */
+  withdraw(call: AgentCall, id: string, reason: string | null): Promise<PlanView | Refusal>;
+  /** Counts a call that needs nothing else of dispatch, such as one for a further page; null where it may go on. */
+  admit(call: AgentCall, scope: AgentScope): Promise<Refusal | null>;
+}
+
+/** Checks access tokens. `unknown`: the provider did not answer, so the token is neither good nor bad. */
+export interface AccessTokens {
+  check(token: string): Promise<Bearer | { readonly kind: "invalid" | "unknown"; readonly why: string }>;
+}
