@@ -1,4 +1,5 @@
 // The course of a request without its votes and its execution: posted, planned anew, out of time, taken back.
+import { agentWords } from "../core/agent.ts";
 import { isHuman } from "../core/person.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { type Request, standingVotes, type Vote, withoutGlass } from "../core/request.ts";
@@ -191,7 +192,7 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
     state: "cancelled",
     endedAt: now,
     startBy: null,
-    says: `cancelled by ${by.name}${reason === null ? "" : `: ${reason}`}`,
+    says: `cancelled by ${by.name}${agentWords(by)}${reason === null ? "" : `: ${reason}`}`,
   };
   return {
     request: next,

@@ -1,5 +1,7 @@
 // Agents: programs that read and propose with a person's token. The person is the requester, and the agent never votes.
+
 import type { GroupName } from "./ids.ts";
+import { type Refusal, refuse } from "./refusal.ts";
 
 export interface Agent {
   /** The OAuth client that the provider gave the token to. Rules and limits go by it. */
@@ -49,6 +51,29 @@ export function agentOf({ clients }: Pick<AgentsConfig, "clients">, client: stri
 export interface Proposed {
   /** How often it proposed this same change. */
   readonly count: number;
-  /** Digests of the idempotency keys that lead to it, each with the digest of what was said with that key. */
-  readonly keys: readonly { readonly name: string; readonly said: string }[];
+  /** The store finds the request by each of their names. */
+  readonly keys: readonly ProposalKey[];
+}
+
+/** Digests of an idempotency key and of its command. Not of its manifest, whose secret values could be guessed from one. */
+export interface ProposalKey {
+  readonly name: string;
+  readonly said: string;
+}
+
+export interface Proposing {
+  readonly key: ProposalKey | null;
+  readonly manifest: string | null;
+}
+
+/** The name by which the store finds what the agents of one person proposed. */
+export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
+
+/** After a person's name: "'s agent (Claude Code)"; "" where they acted themselves. */
+export function agentWords({ agent }: { readonly agent?: Agent }): string {
+  return agent === undefined ? "" : `'s agent (${agent.title})`;
+}
+
+export function agentsOff(): Refusal {
+  return refuse("agents-off", "This bot lets no agents in.", "Its admin can add “agents” to the configuration.");
 }

@@ -3,10 +3,10 @@ import { neededAtFirst } from "../approvals/needed.ts";
 import { decidePolicy } from "../approvals/policy.ts";
 import { frozenBy } from "../approvals/set-freezes.ts";
 import { newRequestId } from "../core/ids.ts";
-import { changesOnlySettings, type Plan } from "../core/plan.ts";
+import { changesOnlySettings, type Plan, settingChanges } from "../core/plan.ts";
 import type { Decision, Freeze, Policy, Question } from "../core/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
-import { isRefusal, refuse } from "../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { append } from "./append.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { waitingOf } from "./decide/standings.ts";
@@ -54,6 +54,8 @@ export async function change(handling: Handling, understood: Understood): Promis
     const asks = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
     return asks ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;
   }
+  if (person.agent !== undefined && settingChanges(plan.changes).length > 0)
+    return recordedRefusal(handling, parsed, where, notForAgents(invoked.action.name));
   const about = await questionAbout(deps, invoked, plan, {
     person,
     now: asking.requestedAt,
@@ -101,6 +103,7 @@ export async function change(handling: Handling, understood: Understood): Promis
     askedIn: { channelId: input.origin.channelId, ts: input.origin.threadTs },
     digestKey,
     deliveryKey: input.origin.deliveryKey,
+    proposal: input.proposal,
   });
   if (isRefusal(request)) return recordedRefusal(handling, parsed, where, request);
   if ("waiting" in request)
@@ -113,6 +116,7 @@ export async function change(handling: Handling, understood: Understood): Promis
       kind: "message",
       message: askedBeforeMessage(first, { missing: waiting.missing, link: deps.linkTo(first.card) }),
       audience: isPublic ? "channel" : "asker",
+      request: first.id,
     };
   }
   const waiting = await waitingOf(deps.people, request);
@@ -123,7 +127,17 @@ export async function change(handling: Handling, understood: Understood): Promis
       halted: changesOnlySettings(request.plan) ? null : await haltNow(deps),
     }),
     audience: isPublic ? "channel" : "asker",
+    request: request.id,
   };
+}
+
+/** Halts, freezes and the policy are what holds agents. */
+function notForAgents(verb: string): Refusal {
+  return refuse(
+    "not-for-agents",
+    `${verb} changes the bot's own settings, so an agent can't propose it.`,
+    "A person must type it in Slack.",
+  );
 }
 
 /** What somebody may not do they are shown by a dry run only where they may look: it shows what `diff` would. */

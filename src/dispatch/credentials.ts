@@ -1,6 +1,8 @@
 // Refuses what holds a credential, and reports who sent which kind of it. The text itself is never recorded.
+
 import { escapedText } from "../core/command-text.ts";
 import { credentialKinds, credentialRefusal } from "../core/credentials.ts";
+import type { Person } from "../core/person.ts";
 import type { CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { redact } from "../core/secrets.ts";
@@ -34,12 +36,12 @@ export function despiteCredential(verb: string, input: CommandInput): CommandInp
 export async function reportCredential(
   deps: Deps,
   { account: { userId }, channelId, deliveryKey }: Origin,
-  { command, refusal }: { readonly command: string; readonly refusal: Refusal },
+  { command, refusal, by }: { readonly command: string; readonly refusal: Refusal; readonly by?: Person },
 ): Promise<Extract<Reply, { kind: "refusal" }>> {
   const [person, incident] = await Promise.all([deps.people.person(userId), deps.store.incidents.inChannel(channelId)]);
   const privacy = incident?.isPrivate ? { incident: incident.id, isPrivate: true } : {};
   const event = plainEvent(command === "breakglass" ? "breakglass.refused" : "request.refused", {
-    actor: isRefusal(person) ? null : person,
+    actor: by ?? (isRefusal(person) ? null : person),
     channel: channelId,
     outcome: "refused",
     details: { command, refusal: refusal.code, says: refusal.message, userId, ...privacy },

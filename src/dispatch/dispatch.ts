@@ -5,11 +5,10 @@ import type { RequestId } from "../core/ids.ts";
 import type { SentMessage } from "../core/outbox.ts";
 import type { Person } from "../core/person.ts";
 import type { Behind, JobHandlers } from "../core/ports/jobs.ts";
-import { type Job, StoreUnavailable } from "../core/ports/store.ts";
+import type { Job } from "../core/ports/store.ts";
 import type { Origin, Reply, Surface, VoteInput } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { StepUpProof } from "../core/request.ts";
-import { storeAway } from "../core/store-away.ts";
 import { endGrant, sweepGrants, watchGrant } from "./access/end.ts";
 import { type HandedOver, handOverKubeconfig } from "./access/hand-over.ts";
 import { append } from "./append.ts";
@@ -27,6 +26,7 @@ import { markChange } from "./execute/mark-change.ts";
 import { recover } from "./execute/recover.ts";
 import { leaveWatchers, type Watchers } from "./execute/verify.ts";
 import { tellWaits } from "./execute/waits.ts";
+import { guard } from "./guard.ts";
 import { type Handling, handle } from "./handle.ts";
 import { hear } from "./incidents/heard.ts";
 import { incidentJob } from "./incidents/jobs.ts";
@@ -202,30 +202,6 @@ async function guardedReply(deps: Deps, work: () => Promise<Reply>): Promise<Rep
   // Told apart here, not by isRefusal: a reply that holds a refusal has the same kind as the refusal itself.
   const done = await guard(deps, async () => ({ reply: await work() }));
   return "reply" in done ? done.reply : { kind: "refusal", refusal: done };
-}
-
-/** What a person reads after a fault: the id finds it in the log, and nothing of the fault itself is told. */
-function internalRefusal(faultId: string): Refusal {
-  return refuse(
-    "internal",
-    `Internal error ${faultId}.`,
-    "Check `/ops approvals` for your request before you try again. Give the error's id to the bot's admin.",
-  );
-}
-
-/** Faults end here: logged once with an id, told by the id. */
-async function guard<T>(deps: Deps, work: () => Promise<T>): Promise<T | Refusal> {
-  try {
-    return await work();
-  } catch (error) {
-    if (error instanceof StoreUnavailable) {
-      deps.log.error("nothing is done without the store", { error });
-      return storeAway(error);
-    }
-    const faultId = Buffer.from(deps.random(5)).toString("hex");
-    deps.log.error("a command ended in a fault", { fault: faultId, error: error instanceof Error ? error : undefined });
-    return internalRefusal(faultId);
-  }
 }
 
 function jobHandlers(handling: Handling): Dispatch["jobs"] {

@@ -91,7 +91,7 @@ async function replyToWords(handling: Handling, input: CommandInput, parsed: Par
   return replyAs(handling, input, { parsed, person });
 }
 
-/** The same for an account, which is nobody in Slack. */
+/** The same for an account or an agent, which are nobody in Slack. */
 export async function replyAs(
   handling: Handling,
   input: CommandInput,
@@ -113,7 +113,7 @@ export async function replyAs(
     channelName: channel.name,
     service: asking.incident?.service ?? null,
   });
-  const withDocument = await documentOf(handling, parsed, { input, context });
+  const withDocument = await documentOf(handling, parsed, { input, context, person });
   if (withDocument.kind !== "parsed") return withDocument;
   const ports = handling.portsFor(person, parsed.action);
   const settled = settle(withDocument.parsed, asking);
@@ -145,7 +145,7 @@ type WithDocument = { readonly kind: "parsed"; readonly parsed: Parsed } | Exclu
 async function documentOf(
   handling: Handling,
   parsed: Parsed,
-  said: { readonly input: CommandInput; readonly context: PlaceContext },
+  said: { readonly input: CommandInput; readonly context: PlaceContext; readonly person: Person },
 ): Promise<WithDocument> {
   const key = Object.entries(parsed.action.params).find(([, param]) => param.place === "document")?.[0];
   if (key === undefined) return { kind: "parsed", parsed };
@@ -155,7 +155,8 @@ async function documentOf(
   if (document === null) return { kind: "form", form: manifestForm(handling.deps, parsed, said.context, text) };
   const found = await handling.credentialsIn(document.text);
   const leak = credentialRefusal(documentForm === undefined ? "manifest" : key, found);
-  if (leak !== null) return reportCredential(handling.deps, said.input.origin, { command: verb, refusal: leak });
+  if (leak !== null)
+    return reportCredential(handling.deps, said.input.origin, { command: verb, refusal: leak, by: said.person });
   return { kind: "parsed", parsed: { ...parsed, typed: { ...parsed.typed, [key]: document.text } } };
 }
 

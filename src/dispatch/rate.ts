@@ -7,7 +7,7 @@ export interface PersonRate {
   take(userId: string): Promise<Refusal | null>;
 }
 
-export function personRate(what: string, perMinute: number): PersonRate {
+export function personRate(what: string, perMinute: number, whom = "each person"): PersonRate {
   const limiter = new RateLimiterMemory({ points: perMinute, duration: 60 });
   return {
     async take(userId) {
@@ -19,7 +19,7 @@ export function personRate(what: string, perMinute: number): PersonRate {
         const seconds = Math.ceil(error.msBeforeNext / 1000);
         return refuse(
           "busy",
-          `Too many ${what}: the limit is ${perMinute} a minute for each person.`,
+          `Too many ${what}: the limit is ${perMinute} a minute for ${whom}.`,
           `Try again in ${seconds} s.`,
         );
       }

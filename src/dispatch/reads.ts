@@ -6,6 +6,7 @@ import { plainEvent } from "./record.ts";
 
 interface ReadNote {
   readonly userId: string;
+  readonly agent: string | undefined;
   readonly verb: string;
   readonly channel: string;
   readonly outcome: "ok" | "refused";
@@ -47,7 +48,14 @@ export function makeReadLog(deps: Pick<Deps, "store" | "clock" | "log" | "channe
   };
   return {
     note(person, verb, channel, outcome) {
-      notes.push({ userId: person.account.userId, verb, channel, outcome, at: deps.clock.now() });
+      notes.push({
+        userId: person.account.userId,
+        agent: person.agent?.client,
+        verb,
+        channel,
+        outcome,
+        at: deps.clock.now(),
+      });
       if (notes.length >= full) void flush();
     },
     flush,
@@ -60,7 +68,10 @@ function summaryOf(batch: readonly ReadNote[]): {
   until: number;
   reads: { userId: string; verb: string; channel: string; outcome: string; count: number }[];
 } {
-  const groups = Map.groupBy(batch, (note) => `${note.userId} ${note.verb} ${note.channel} ${note.outcome}`);
+  const groups = Map.groupBy(
+    batch,
+    (note) => `${note.userId} ${note.agent} ${note.verb} ${note.channel} ${note.outcome}`,
+  );
   const reads = [...groups.values()].flatMap((group) => {
     const [first] = group;
     return first === undefined
@@ -68,6 +79,7 @@ function summaryOf(batch: readonly ReadNote[]): {
       : [
           {
             userId: first.userId,
+            ...(first.agent === undefined ? {} : { agent: first.agent }),
             verb: first.verb,
             channel: first.channel,
             outcome: first.outcome,

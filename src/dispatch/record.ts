@@ -1,7 +1,7 @@
 // Audit events as dispatch writes them.
 import type { AuditActor, AuditCode, AuditEvent } from "../core/audit.ts";
 import type { JsonObject } from "../core/json.ts";
-import type { Person } from "../core/person.ts";
+import { agentIn, type Person } from "../core/person.ts";
 import type { Request } from "../core/request.ts";
 
 export function actorOf(person: Person): AuditActor {
@@ -12,6 +12,7 @@ export function actorOf(person: Person): AuditActor {
     teamId: person.account.teamId,
     subject: person.subject === null ? null : `${person.subject.issuer}#${person.subject.subject}`,
     assurance: person.assurance,
+    ...agentIn(person),
   };
 }
 

@@ -1,5 +1,6 @@
 // Requests as rows: the JSON document, and columns for what is searched by.
 
+import { proposalsOf } from "../core/agent.ts";
 import { fullName } from "../core/kube.ts";
 import { asRead, asStored, type StoredPlan } from "../core/membership.ts";
 import { changedObjects, effectChanges } from "../core/plan.ts";
@@ -127,7 +128,10 @@ function nameObjects(transaction: Transaction, request: Request): void {
 function objectsOf(request: Request): string[] {
   const names = changedObjects(request.plan.changes).map(fullName);
   const outside = effectChanges(request.plan.changes).flatMap(({ foundBy }) => foundBy ?? []);
-  return [...new Set([...names, ...outside])];
+  const { proposed, requester } = request;
+  const ofAgent =
+    proposed === undefined ? [] : [proposalsOf(requester.userId), ...proposed.keys.map(({ name }) => name)];
+  return [...new Set([...names, ...outside, ...ofAgent])];
 }
 
 /** Without `secret` where that is to stay as it is stored. */

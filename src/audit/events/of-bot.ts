@@ -84,6 +84,7 @@ export const botEvents = {
           type: "object",
           properties: {
             userId: { type: "string" },
+            agent: { type: "string", description: "The client id of the agent that read for them." },
             verb: { type: "string" },
             target: { type: ["string", "null"] },
             outcome: { enum: ["ok", "refused", "failed"] },

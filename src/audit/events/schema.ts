@@ -17,6 +17,13 @@ const actor = {
     teamId: { type: "string" },
     subject: { ...textOrNull, description: "The identity provider's subject, when linked." },
     assurance: { enum: [...assurances] },
+    agent: {
+      type: "object",
+      description: "The agent that did it with this person's token.",
+      properties: { client: { type: "string" }, title: { type: "string" } },
+      required: ["client", "title"],
+      additionalProperties: false,
+    },
   },
   required: ["human", "userId", "name", "teamId", "subject", "assurance"],
   additionalProperties: false,

@@ -1,4 +1,5 @@
 // The tables of a bundle, from its records alone. The verifier computes them again, so any change here needs a new format.
+import { agentWords } from "../../core/agent.ts";
 import type { AuditCode, AuditRecord } from "../../core/audit.ts";
 import { listAt, numberAt, textAt } from "../../core/json.ts";
 
@@ -62,7 +63,7 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
           iso(first.at),
           String(first.seq),
           id,
-          who(created?.actor?.userId),
+          who(created?.actor?.userId) + agentWords(created?.actor ?? {}),
           detail(created, "title"),
           approvers(id),
           state,

@@ -12,7 +12,8 @@ function readsIn({ details }: AuditRecord, names: Names) {
   const verbs = new Map<string, Set<string>>();
   for (const read of listAt(details, "reads")) {
     const userId = textAt(read, "userId");
-    verbs.set(userId, (verbs.get(userId) ?? new Set()).add(textAt(read, "verb")));
+    const verb = textAt(read, "verb") + (textAt(read, "agent") === "" ? "" : " by an agent");
+    verbs.set(userId, (verbs.get(userId) ?? new Set()).add(verb));
   }
   return listed([...verbs].map(([userId, asked]) => say`${names.of(userId)} (${[...asked].join(", ")})`));
 }

@@ -1,6 +1,7 @@
 // Sentences about records: people by name, times as times, and other people's words as they are.
 
 import { accountPrefix } from "../../core/account.ts";
+import { agentWords } from "../../core/agent.ts";
 import type { AuditRecord } from "../../core/audit.ts";
 import { at, type Json, textAt } from "../../core/json.ts";
 import { bold, person, type Span, type Text, time } from "../../core/message.ts";
@@ -50,7 +51,9 @@ export class Names {
   }
 
   actor(record: AuditRecord): Span {
-    return record.actor === null ? "the bot" : this.of(record.actor.userId);
+    const { actor } = record;
+    if (actor === null) return "the bot";
+    return actor.agent === undefined ? this.of(actor.userId) : bold(actor.name + agentWords(actor));
   }
 
   /** Of a list of user ids among the details. */

@@ -3,6 +3,7 @@
 import { changeView, type Told } from "../../changes/view.ts";
 import { moreInDiff } from "../../changes/words.ts";
 import type { Credential } from "../../core/access.ts";
+import { agentWords } from "../../core/agent.ts";
 import { sentence as commands } from "../../core/command-text.ts";
 import { shortDigest } from "../../core/digest.ts";
 import {
@@ -16,6 +17,7 @@ import {
   type Text,
   time,
 } from "../../core/message.ts";
+import type { PersonRef } from "../../core/person.ts";
 import { objectChanges, type Plan, type PlannedChange, procedureIn } from "../../core/plan.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import { isOver, type Request, type StepRecord, standingVotes, type Ticket, type Vote } from "../../core/request.ts";
@@ -162,13 +164,20 @@ export function diffAttachment(plan: Plan, name: string): readonly Attachment[] 
     : [{ name: `${name}.diff`, title: `Whole diff of ${name}, digest ${shortDigest(plan.digest)}`, text }];
 }
 
+/** "@ana", or "@ana's agent (Claude Code)". */
+export function askerText(asker: PersonRef): Text {
+  return asker.agent === undefined ? [person(asker.userId)] : [person(asker.userId), agentWords(asker)];
+}
+
 export function requestFields(request: Request): Part {
+  const { agent } = request.requester;
   const why: Text = request.reason === null ? ["no reason given"] : [`“${visible(request.reason)}”`];
   return {
     kind: "fields",
     fields: [
-      { label: "Requested by", value: [person(request.requester.userId)] },
-      { label: "Reason", value: why },
+      { label: "Requested by", value: askerText(request.requester) },
+      { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: why },
+      ...(agent === undefined ? [] : [{ label: "The agent's client", value: [code(visible(agent.client))] }]),
       ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
       ...ticketField(request),
       ...(request.authors.length === 0

@@ -1,10 +1,11 @@
 // `approvals`: what waits for countersigning, and what waits for this person first.
+
 import { defineRead } from "../../core/action.ts";
-import { code, message, type Part, type Piece, person, type Text, time } from "../../core/message.ts";
+import { code, message, type Part, type Piece, type Text, time } from "../../core/message.ts";
 import { onOff } from "../../core/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { openStates, type Request } from "../../core/request.ts";
-import { saidText, stateOf } from "../render/request.ts";
+import { askerText, saidText, stateOf } from "../render/request.ts";
 
 /** Of how many open requests it is looked up whose turn it is. */
 const most = 100;
@@ -67,7 +68,7 @@ function line({ request, missing }: Waiting): readonly Piece[] {
       text: [
         code(request.id),
         ` ${request.plan.title}, requested by `,
-        person(request.requester.userId),
+        ...askerText(request.requester),
         ...(isAsked(request) ? [`. Needs ${missing}. `] : [`. It ${stateOf(request)}. `, ...saidIn(missing)]),
         ...(request.execution === null ? ["Until ", time(request.expiresAt)] : []),
       ],

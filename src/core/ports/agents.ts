@@ -58,18 +58,19 @@ export interface PlanView {
   readonly link: string | null;
 }
 
+export interface Wait {
+  readonly ms: number;
+  readonly signal: AbortSignal;
+}
+
 /** Each call counts against the limits, needs its scope, and refuses a person whose Slack account is not linked. */
 export interface AgentDesk {
   /** `command` begins with one of `agentReads`, and is plain text. The answer is the person's own in Slack. */
   read(call: AgentCall, command: string, manifest: string | null): Promise<Message | Refusal>;
   /** Durable when it resolves. It does not wait for votes. */
   propose(call: AgentCall, proposal: Proposal): Promise<PlanView | Refusal>;
-  /** Waits until the plan is over, for at most `waitMs`. A plan of another person or client does not exist. */
-  plan(
-    call: AgentCall,
-    id: string,
-    wait?: { readonly ms: number; readonly signal: AbortSignal },
-  ): Promise<PlanView | Refusal>;
+  /** Waits until the plan is over, for 30 s at most. A plan of another person or client does not exist. */
+  plan(call: AgentCall, id: string, wait?: Wait): Promise<PlanView | Refusal>;
   /** Only before it starts. Twice gives the same answer. */
   withdraw(call: AgentCall, id: string, reason: string | null): Promise<PlanView | Refusal>;
   /** Counts a call that needs nothing else of dispatch, such as one for a further page; null where it may go on. */

@@ -1,5 +1,6 @@
 // What a surface (Slack, the CLI) asks of dispatch; dispatch implements it, surfaces only translate.
 
+import type { Proposing } from "../agent.ts";
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../message.ts";
 import type { SlackAccount } from "../person.ts";
@@ -11,7 +12,7 @@ export interface Origin {
   readonly channelId: string;
   /** The thread it was said in; null outside threads and for slash commands. */
   readonly threadTs: string | null;
-  readonly surface: "slash" | "mention" | "thread" | "button" | "form" | "shortcut";
+  readonly surface: "slash" | "mention" | "thread" | "button" | "form" | "shortcut" | "agent";
   /**
    * Names this delivery, the same on every retry: `slash:TRIGGER`, `message:TEAM:CHANNEL:TS`, `view:ID:HASH:TRIGGER`, …
    * A second one of the same key does nothing and answers `{ kind: "nothing" }`.
@@ -27,6 +28,8 @@ export interface CommandInput {
   readonly document: Document | null;
   /** The message that a shortcut was used on, or that the command stands in. */
   readonly message?: ChatMessage;
+  /** Of a change that an agent proposes. */
+  readonly proposal?: Proposing;
 }
 
 export interface Document {
@@ -36,8 +39,13 @@ export interface Document {
 }
 
 export type Reply =
-  /** Shown to the asker, or to all when `audience` says so. */
-  | { readonly kind: "message"; readonly message: Message; readonly audience: "asker" | "channel" }
+  /** Shown to the asker, or to all when `audience` says so. `request`: the one that a change became, or already was. */
+  | {
+      readonly kind: "message";
+      readonly message: Message;
+      readonly audience: "asker" | "channel";
+      readonly request?: RequestId;
+    }
   | { readonly kind: "refusal"; readonly refusal: Refusal }
   /** The surface opens a form for the verb; its submission comes back as a command with a document. */
   | { readonly kind: "form"; readonly form: Form }

@@ -2,6 +2,7 @@
 
 import { demandWords } from "../../approvals/may-vote.ts";
 import {
+  askerText,
   deadlineText,
   diffAttachment,
   lookingParts,
@@ -88,9 +89,10 @@ export function replacedCard(request: Request, changed: readonly string[]): Mess
 /** "@ana for @ben: “it crashes”". Their words come last, so that nothing in them can pass for the bot's. */
 function whyText(request: Request): Text {
   const { requester, reason, beneficiary, authors, tickets = [], version } = request;
+  const times = request.proposed?.count ?? 1;
   const others = authors.filter(({ userId }) => userId !== requester.userId);
   return [
-    person(requester.userId),
+    ...askerText(requester),
     ...(beneficiary === undefined ? [] : [" for ", person(beneficiary.userId)]),
     ...tickets.flatMap((ticket): Text => [" · ", ticketSpan(ticket)]),
     ...others.flatMap(
@@ -100,7 +102,8 @@ function whyText(request: Request): Text {
       ],
     ),
     ...(version > 1 ? [` · version ${version}, since the plan changed`] : []),
-    reason === null ? ": no reason given" : `: “${visible(reason)}”`,
+    ...(times > 1 ? [` · proposed ${times} times`] : []),
+    reason === null ? ": no reason given" : `${requester.agent ? ". The agent wrote" : ""}: “${visible(reason)}”`,
   ];
 }
 

@@ -2,6 +2,7 @@
 
 import { openRequest } from "../../approvals/open-request.ts";
 import type { Asking } from "../../core/action.ts";
+import type { Proposing } from "../../core/agent.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { newNonce, newRequestId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
@@ -22,6 +23,7 @@ import type { Invoked } from "../parse/invoke.ts";
 import { inRoomOf, privateIncidentOf } from "../privacy/of-request.ts";
 import { idOnly } from "../privacy/words.ts";
 import { askedBefore, waitingBy } from "./asked-before.ts";
+import { asProposed, proposedBefore } from "./proposals.ts";
 import { refreshCard } from "./refresh-card.ts";
 import { follow } from "./transition.ts";
 
@@ -39,6 +41,7 @@ export interface Ask {
   readonly digestKey: string;
   /** The same on every repetition of one delivery: the second one asks nothing. */
   readonly deliveryKey: string;
+  readonly proposal?: Proposing | undefined;
   /** Of a step of a run. `claim` is false where the run has moved on: then nothing is asked. */
   readonly step?: { readonly under: Under; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
 }
@@ -96,7 +99,8 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
       return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
     // Read here, since the incident may have become private while the plan was made.
     const hiding = await privateIncidentOf(tx, opened.request);
-    const first = step === undefined ? await askedBefore(tx.requests, opened.request) : null;
+    const first = await firstOf(deps, tx, opened.request, asked);
+    if (isRefusal(first)) return first;
     if (first !== null && (await privateIncidentOf(tx, first))?.id === hiding?.id)
       return { kind: "asked-before", first };
     const taken = await whyTaken(tx.requests, opened.request);
@@ -104,7 +108,7 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
     const { reason: reasonInPlan } = asked.asking;
     const request =
       hiding === null
-        ? opened.request
+        ? asProposed(opened.request, asked.proposal)
         : { ...inRoomOf(hiding, opened.request), ...(reasonInPlan ? { reasonInPlan } : {}) };
     if (hiding !== null) await tx.incidents.putPrivate(request.id, hiding.id);
     await tx.requests.insert(request);
@@ -114,8 +118,18 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
     await followRequest(deps, tx, request);
     return request;
   });
+  if ("first" in stored && asked.proposal !== undefined) {
+    await refreshCard(deps, stored.first, null);
+    deps.nudge();
+  }
   if ("kind" in stored) return stored;
   await refreshCard(deps, stored, null);
   deps.nudge();
   return stored;
+}
+
+/** The request that this one repeats, or null. */
+function firstOf(deps: Deps, tx: Tx, next: Request, { step, proposal }: Ask): Promise<Request | Refusal | null> | null {
+  if (proposal !== undefined) return proposedBefore(deps, tx, next, proposal);
+  return step === undefined ? askedBefore(tx.requests, next) : null;
 }

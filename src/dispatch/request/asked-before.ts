@@ -13,8 +13,8 @@ import { undated } from "../../kubernetes/history.ts";
 /** Once it is decided, the same change may well be wanted once more; Slack's error, and typing again, take moments. */
 const typedAgainMs = 2 * 60_000;
 
-const waiting: readonly RequestState[] = ["planned", "pending"];
-const underWay: readonly RequestState[] = ["approved", "executing", "verifying"];
+export const waiting: readonly RequestState[] = ["planned", "pending"];
+export const underWay: readonly RequestState[] = ["approved", "executing", "verifying"];
 /** Of one person and one object, the newest first. */
 const looked = 10;
 /** Of one person: more than anybody has waiting at a time. */
@@ -32,7 +32,13 @@ export async function askedBefore(requests: Reads, next: Request): Promise<Reque
     limit: looked,
   });
   const first = alike.find((one) => isSame(one, next)) ?? null;
-  return first !== null && underWay.includes(first.state) && (await isOvertaken(requests, first)) ? null : first;
+  return first !== null && (await isStillMeant(requests, first, next)) ? first : null;
+}
+
+/** Whether asking for the change of an open request means that request, and not the same change once more. */
+export async function isStillMeant(requests: Reads, first: Request, next: Request): Promise<boolean> {
+  if (!underWay.includes(first.state)) return true;
+  return next.createdAt - first.createdAt <= typedAgainMs && !(await isOvertaken(requests, first));
 }
 
 /** What the same delivery asked for before, while it waits for votes: an edited message means another change by now. */
@@ -50,13 +56,22 @@ async function isOvertaken(requests: Reads, first: Request): Promise<boolean> {
   return false;
 }
 
-/** The title and the fields too: the same words may mean another change by now, such as a rollback to another revision. */
+/** What a person types is never their agent's request: other rules hold for it. */
 function isSame(first: Request, next: Request): boolean {
-  if (underWay.includes(first.state) && next.createdAt - first.createdAt > typedAgainMs) return false;
+  const statuses = (request: Request) => canonicalJson(objectsOf(request).map(({ before }) => mapAt(before, "status")));
+  return (
+    first.requester.agent?.client === next.requester.agent?.client &&
+    (next.reason === null || next.reason === first.reason) &&
+    isSameChange(first, next) &&
+    statuses(first) === statuses(next)
+  );
+}
+
+/** The title and the fields too: the same words may mean another change by now, such as a rollback to another revision. */
+export function isSameChange(first: Request, next: Request): boolean {
   return (
     first.isUnreadable !== true &&
     first.plan.title === next.plan.title &&
-    (next.reason === null || next.reason === first.reason) &&
     JSON.stringify(sorted(first)) === JSON.stringify(sorted(next)) &&
     canonicalJson(objectsOf(first).map(meaningOf)) === canonicalJson(objectsOf(next).map(meaningOf))
   );
@@ -72,11 +87,7 @@ function objectsOf({ plan }: Request): readonly PreviewedChange[] {
 
 function meaningOf({ object, before, after }: PreviewedChange): Json {
   const fields = fieldDifferences(withoutDate(before), withoutDate(after));
-  return [
-    object.uid,
-    mapAt(before, "status"),
-    ...fields.map((field) => [field.path, field.before ?? null, field.after ?? null]),
-  ];
+  return [object.uid, ...fields.map((field) => [field.path, field.before ?? null, field.after ?? null])];
 }
 
 /** A restart that is typed again has another date, and is the same restart. */

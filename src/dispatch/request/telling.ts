@@ -1,6 +1,6 @@
 // Who else is told of a request: channels, people and groups that its policy names, once, after its card stands.
-import { noticeOf, stateOf } from "../../commands/render/request.ts";
-import { code, type Message, message, person, time } from "../../core/message.ts";
+import { askerText, noticeOf, stateOf } from "../../commands/render/request.ts";
+import { code, type Message, message, time } from "../../core/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isOver, type Request } from "../../core/request.ts";
@@ -96,7 +96,7 @@ function toldMessage(request: Request): Message {
       text: [
         code(request.id),
         ` ${stateOf(request)}: ${request.plan.title}. Requested by `,
-        person(request.requester.userId),
+        ...askerText(request.requester),
         ". Its card is in ",
         { kind: "channel", channelId: request.card.channelId },
         ...(waits ? [", open until ", time(request.expiresAt)] : []),

@@ -1,21 +1,12 @@
 // Recent changes for people: a line each, what the bot did once, and what can't be known.
+
 import { fieldManager } from "../../../core/kube.ts";
-import {
-  bold,
-  code,
-  type Message,
-  message,
-  type Part,
-  type Piece,
-  person,
-  type Text,
-  time,
-} from "../../../core/message.ts";
+import { bold, code, type Message, message, type Part, type Piece, type Text, time } from "../../../core/message.ts";
 import { durationWord } from "../../../core/params.ts";
 import type { RecentChange } from "../../../core/ports/recent-changes.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { visible } from "../../../core/visible.ts";
-import { stateOf } from "../../render/request.ts";
+import { askerText, stateOf } from "../../render/request.ts";
 import type { Facts } from "../changes.ts";
 import type { OwnChange } from "./own.ts";
 import { deedText } from "./words.ts";
@@ -88,7 +79,7 @@ function requestText({ request }: OwnChange, changes: readonly RecentChange[]): 
     visible(request.plan.title),
     ...(images.length === 0 ? [] : [` (${[...new Set(images)].join(", ")})`]),
     ", by ",
-    person(request.requester.userId),
+    ...askerText(request.requester),
     " ",
     code(request.id),
     ...(request.state === "done" ? [] : [`. It ${stateOf(request)}.`]),

@@ -1,0 +1,106 @@
+// What agents have proposed before: a key finds its plan again, a loop stays one card, and one person's cards are limited.
+
+import { type AgentsConfig, agentsOff, type ProposalKey, type Proposing, proposalsOf } from "../../core/agent.ts";
+import type { RequestReads, Tx } from "../../core/ports/store.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/request.ts";
+import type { Deps } from "../deps.ts";
+import { isSameChange, isStillMeant, underWay, waiting } from "./asked-before.ts";
+import { cardOf } from "./messages.ts";
+
+const hourMs = 3_600_000;
+/** Each is stored with the request. An agent that needs more is in a loop. */
+const mostKeys = 100;
+
+/** null where the key is new. */
+export async function proposedWith(
+  requests: Pick<RequestReads, "list">,
+  { key, manifest }: Proposing,
+): Promise<Request | Refusal | null> {
+  if (key === null) return null;
+  const [first] = await requests.list({ object: key.name, limit: 1 });
+  if (first === undefined) return null;
+  // A manifest with secret values is erased at the request's end, and then only the command can be compared.
+  const args = Object.values(first.invocation.args);
+  const isSameManifest = manifest === null || args.length === 0 || args.includes(manifest);
+  if (isSameManifest && first.proposed?.keys.some(({ name, said }) => name === key.name && said === key.said))
+    return first;
+  return refuse(
+    "key-reused",
+    `This idempotency key belongs to ${first.id}, which had another command or manifest.`,
+    "Use a new key for a new change.",
+  );
+}
+
+type Limits = AgentsConfig["limits"];
+
+export function asProposed(request: Request, proposal: Proposing | undefined): Request {
+  if (proposal === undefined) return request;
+  return { ...request, proposed: { count: 1, keys: proposal.key === null ? [] : [proposal.key] } };
+}
+
+/** In the transaction that would store `next`: the request that it repeats, with its new count. null: it may be stored. */
+export async function proposedBefore(
+  deps: Deps,
+  tx: Tx,
+  next: Request,
+  proposing: Proposing,
+): Promise<Request | Refusal | null> {
+  const limits = deps.inForce().agents?.limits;
+  if (limits === undefined) return agentsOff();
+  if (next.requirement === null) throw new Error("an agent's proposal must never run without an approval");
+  const known = await proposedWith(tx.requests, proposing);
+  if (known !== null) return known;
+  const first = await repeated(tx.requests, next, limits);
+  if (first === null) return whyTooMany(tx.requests, next, limits);
+  const counted = withOneMore(first, proposing.key);
+  if (isRefusal(counted)) return counted;
+  if (!(await tx.requests.replace(counted, first.revision)))
+    throw new Error(`request ${first.id} changed within its own transaction`);
+  // The card of one that waits is refreshed afterwards, with who can approve.
+  if (counted.state === "denied") await tx.outbox.put(cardOf(deps, counted, { halted: null }));
+  return counted;
+}
+
+/** A model words its reason anew each time, so reasons are not compared. A denial stands for an hour: nobody is asked twice. */
+async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
+  const object = proposalsOf(next.requester.userId);
+  const open = await requests.list({ object, states: [...waiting, ...underWay], limit: limits.openProposals + 20 });
+  const denied = await requests.list({ object, states: ["denied"], limit: limits.proposalsPerHour });
+  const isLike = (one: Request) =>
+    one.requester.agent?.client === next.requester.agent?.client && isSameChange(one, next);
+  for (const one of open.filter(isLike)) if (await isStillMeant(requests, one, next)) return one;
+  return denied.find((one) => isLike(one) && next.createdAt - (one.endedAt ?? 0) < hourMs) ?? null;
+}
+
+function withOneMore(first: Request, key: ProposalKey | null): Request | Refusal {
+  const { count = 1, keys = [] } = first.proposed ?? {};
+  if (key !== null && keys.length >= mostKeys)
+    return refuse(
+      "over-limit",
+      `This change was proposed with ${mostKeys} keys already, as ${first.id}.`,
+      "Don't propose it again. Wait for it with get_plan.",
+    );
+  const proposed = { count: count + 1, keys: key === null ? keys : [...keys, key] };
+  return { ...first, revision: first.revision + 1, proposed };
+}
+
+async function whyTooMany(requests: RequestReads, next: Request, limits: Limits): Promise<Refusal | null> {
+  const { userId, name } = next.requester;
+  const object = proposalsOf(userId);
+  const open = await requests.list({ object, states: waiting, limit: limits.openProposals });
+  if (open.length >= limits.openProposals)
+    return refuse(
+      "over-limit",
+      `The agents of ${name} have reached their limit of waiting proposals (${limits.openProposals}): ${open.map(({ id }) => id).join(", ")}.`,
+      "Wait for one with get_plan, or withdraw one with withdraw_plan.",
+    );
+  const last = await requests.list({ object, limit: limits.proposalsPerHour });
+  const freeAt = (last[limits.proposalsPerHour - 1]?.createdAt ?? 0) + hourMs;
+  if (freeAt <= next.createdAt) return null;
+  return refuse(
+    "over-limit",
+    `The agents of ${name} have reached their limit of proposals in an hour (${limits.proposalsPerHour}).`,
+    `Try again in ${Math.ceil((freeAt - next.createdAt) / 60_000)} min, or let ${name} type the command in Slack.`,
+  );
+}
