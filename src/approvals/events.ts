@@ -1,7 +1,9 @@
 // What can happen to a request, and what follows from it, as data.
+
 import type { AuditEvent } from "../core/audit.ts";
 import type { Loan } from "../core/delegation.ts";
 import type { Digest } from "../core/digest.ts";
+import type { HaltSetting } from "../core/halt.ts";
 import type { GroupName, HumanId, Nonce, RequestId } from "../core/ids.ts";
 import type { Assurance, Person, PersonRef } from "../core/person.ts";
 import type { Invocation, Plan } from "../core/plan.ts";
@@ -161,6 +163,8 @@ export interface LifeContext {
   readonly standings: ReadonlyMap<HumanId, Standing>;
   /** The kill switch. */
   readonly halted: boolean;
+  /** Which one, where it holds. Absent: that of all changes. */
+  readonly halt?: HaltSetting;
 }
 
 export type Effect =

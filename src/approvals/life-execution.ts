@@ -50,7 +50,11 @@ export function claim(request: Request, event: Of<"claim">, context: LifeContext
   return { request: next, effects };
 }
 
-function notClaimable(request: Request, event: Of<"claim">, { now, halted }: LifeContext): Refusal | null {
+function notClaimable(
+  request: Request,
+  event: Of<"claim">,
+  { now, halted, halt = "halted" }: LifeContext,
+): Refusal | null {
   if (request.state === "executing" || request.state === "verifying")
     return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
   if (request.state !== "approved")
@@ -60,7 +64,7 @@ function notClaimable(request: Request, event: Of<"claim">, { now, halted }: Lif
     return refuse("too-early", `${request.id} is planned for later and starts by itself.`, detailsOf(request));
   if (request.startBy === null || now >= request.startBy)
     return refuse("expired", `${request.id} did not start in time, so its approvals expired.`, detailsOf(request));
-  if (halted && !changesOnlySettings(request.plan)) return haltedNow();
+  if (halted && !changesOnlySettings(request.plan)) return haltedNow(halt);
   if (event.digest !== request.plan.digest)
     return refuse(
       "plan-drifted",
@@ -156,7 +160,7 @@ export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: Lif
 export function stepRecorded(
   request: Request,
   event: Of<"step-recorded">,
-  { now, halted }: LifeContext,
+  { now, halted, halt = "halted" }: LifeContext,
 ): Stepped | Refusal {
   const { step } = event;
   const isIntent = step.state === "intended";
@@ -164,7 +168,7 @@ export function stepRecorded(
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
     return refuse("execution-started", `All changes of ${request.id} are written already.`, detailsOf(request));
-  if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedNow();
+  if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedNow(halt);
   const known = held.execution.steps.find((other) => other.index === step.index);
   if (known?.state === step.state || (isIntent && known !== undefined && known.state !== "unknown"))
     return refuse(

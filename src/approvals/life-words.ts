@@ -1,4 +1,5 @@
 // Sentences that several steps of a request's life share: where to see it, how to ask again, why nothing starts.
+import { type HaltSetting, haltWords } from "../core/halt.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Request } from "../core/request.ts";
 
@@ -15,6 +16,7 @@ export function endWords({ state, says }: Pick<Request, "state" | "says">): stri
   return says === "" || says.startsWith(state) ? says || state : `${state}, ${says}`;
 }
 
-export function haltedNow(): Refusal {
-  return refuse("halted", "All changes are halted.", "To continue: `/ops unhalt because …`");
+export function haltedNow(which: HaltSetting): Refusal {
+  const { what, unhalt } = haltWords[which];
+  return refuse("halted", `${what} are halted.`, `To continue: \`/ops ${unhalt} because REASON\``);
 }

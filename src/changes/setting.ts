@@ -1,5 +1,7 @@
 // A change of the bot's own settings: a halt is on or off; of anything else the lines that change are shown.
+
 import { digestOf } from "../core/digest.ts";
+import { isHalt } from "../core/halt.ts";
 import { isJsonObject, type Json, type JsonObject, numberAt } from "../core/json.ts";
 import { type Part, time } from "../core/message.ts";
 import type { SettingChange } from "../core/plan.ts";
@@ -12,27 +14,27 @@ import { moreInDiff } from "./words.ts";
 export function settingView(change: SettingChange): ChangeView {
   const { kind, setting, item, before, after } = change;
   const name = `setting ${setting}`;
-  const isHalt = setting === "halted";
+  const isSwitch = isHalt(setting);
   return {
     ...{ name, exactName: name, recorded: setting, typed: item ?? setting, holdsSecrets: false },
     lock: ["setting", setting, ...(item === undefined ? [] : [item])].join("/"),
     card: () => ({ kind: "parts", parts: partsOf(change) }),
-    diff: () => (isHalt ? "" : settingDiff(change)),
+    diff: () => (isSwitch ? "" : settingDiff(change)),
     text: () => `${name}: ${after === null ? "off" : "on"}`,
     json: () => ({ ...change }),
-    lines: () => (isHalt ? [] : [`becomes ${digestOf(after)}`]),
+    lines: () => (isSwitch ? [] : [`becomes ${digestOf(after)}`]),
     call: () => null,
     places: () => [],
     // Who halted and when is told by the record; the meaning is on or off.
     content: () =>
-      isHalt ? { kind, setting, before: before !== null, after: after !== null } : { kind, setting, before, after },
+      isSwitch ? { kind, setting, before: before !== null, after: after !== null } : { kind, setting, before, after },
     risks: () => haltRisks(change),
   };
 }
 
 /** The whole of it is in the attached diff. */
 function partsOf(change: SettingChange): readonly Part[] {
-  if (change.setting === "halted")
+  if (isHalt(change.setting))
     return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
   if (change.item !== undefined) return [itemPart(change)];
   const lines = settingDiff(change)

@@ -40,6 +40,10 @@ export const partList: Readonly<Record<PartKind, PartOfList>> = {
     ...{ ...away, title: "All changes", state: "are halted", unready: false, isToldThere: true },
     alert: "CountersignHalted",
   },
+  "halt-agents": {
+    ...{ ...away, title: "Agents", state: "are halted", stops: false, unready: false, isToldThere: true },
+    alert: "CountersignHalted",
+  },
   slack: { ...away, title: "The connection to Slack", blinks: true, alert: "CountersignSlackAway" },
   token: { ...away, title: "The bot's token for Slack", state: "is refused", alert: "CountersignSlackAway" },
   inbound: {

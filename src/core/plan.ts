@@ -5,6 +5,7 @@ import type { Deployed } from "./app.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
 import type { Digest } from "./digest.ts";
 import type { PlannedDrill } from "./drill.ts";
+import type { HaltSetting } from "./halt.ts";
 import type { ReleaseChange } from "./helm.ts";
 import type { Json, JsonObject } from "./json.ts";
 import type { Call, KubeObject, ObjectRef } from "./kube.ts";
@@ -41,7 +42,7 @@ export interface SettingChange {
 }
 
 /** Settings that people change by a request. */
-export type PlannedSetting = "halted" | "freezes" | "policy" | "access-review";
+export type PlannedSetting = HaltSetting | "freezes" | "policy" | "access-review";
 
 /** One change in an outside system: all of it stands on the card and in the digest. */
 export interface EffectChange {

@@ -114,7 +114,7 @@ export const refusalCodes = {
   expired: "The time for it is over.",
   "not-yours": "Only the requester, or an approver, can do that.",
   "starting-anew": "The bot is restarting to apply new settings. Changes are refused until then.",
-  halted: "All changes are halted.",
+  halted: "All changes are halted, or agents are.",
   "target-locked": "Another request is changing the same target.",
   // The bot itself
   "clock-jumped": "The machine's clock was changed, or is behind the audit log.",

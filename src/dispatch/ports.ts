@@ -137,12 +137,14 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
   return {
     async get(id) {
       const request = await deps.store.requests.get(id);
-      return request === null ? null : asHalted(saying(request), await haltNow(deps));
+      return request === null ? null : asHalted(saying(request), await haltNow(deps, request.requester));
     },
     pruned: (id) => deps.store.requests.pruned(id),
     async list(filter) {
       const [all, halted] = await Promise.all([deps.store.requests.list(filter), haltNow(deps)]);
-      return all.map((request) => asHalted(saying(request), halted));
+      const ofAgent = all.find(({ requester }) => requester.agent !== undefined);
+      const held = ofAgent === undefined ? null : await haltNow(deps, ofAgent.requester);
+      return all.map((request) => asHalted(saying(request), request.requester.agent === undefined ? halted : held));
     },
     async standing(request) {
       if (request.isUnreadable === true) return unreadable(request);
@@ -160,8 +162,8 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
       if (!isRefusal(cancelled)) stopWatching(watchers, id);
       return cancelled;
     },
-    async halted() {
-      const value = await deps.store.settings.get("halted");
+    async halted(which) {
+      const value = await deps.store.settings.get(which);
       if (!isJsonObject(value)) return null;
       return { by: textAt(value, "by"), at: numberAt(value, 0, "at"), reason: textAt(value, "reason") };
     },

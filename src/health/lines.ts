@@ -31,12 +31,14 @@ function begins(part: Part, { says, since }: { readonly says: string | null; rea
   const { stops, alert } = partList[part.kind];
   const fields = { ...named(part), why: says, since: new Date(since).toISOString(), runbook: alert };
   // A decision of people is no fault.
+  if (part.kind === "halt-agents") return { level: "info", message: "agents are refused", fields };
   const level = part.kind === "halt" ? "info" : "error";
   return { level, message: stops ? "all changes are refused" : "component is down", fields };
 }
 
 function ends(part: Part, since: number): Line {
-  const message = partList[part.kind].stops ? "changes are allowed again" : "component is back";
+  const back = part.kind === "halt-agents" ? "agents are allowed again" : "component is back";
+  const message = partList[part.kind].stops ? "changes are allowed again" : back;
   return { level: "info", message, fields: { ...named(part), since: new Date(since).toISOString() } };
 }
 

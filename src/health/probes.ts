@@ -56,7 +56,8 @@ export function probesOf(watched: Watched, clusters: readonly string[]): readonl
     },
     clock: () => refusing.clock()?.message ?? null,
     restart: () => refusing.restart()?.message ?? null,
-    halt: async () => haltSays(await watched.store.settings.get("halted")),
+    halt: async () => haltSays(await watched.store.settings.get("halted"), "unhalt"),
+    "halt-agents": async () => haltSays(await watched.store.settings.get("agents-halted"), "unhalt agents"),
     slack: () => (watched.isConnected() ? null : "Commands and votes don't arrive. The bot keeps trying to connect."),
     token: watched.tokenRefusal,
     inbound: () => {
@@ -101,9 +102,9 @@ async function storeSays({ store, lastCommitFailed, clock }: Watched): Promise<s
   }
 }
 
-function haltSays(halted: Awaited<ReturnType<Store["settings"]["get"]>>): string | null {
+function haltSays(halted: Awaited<ReturnType<Store["settings"]["get"]>>, unhalt: string): string | null {
   if (halted === null) return null;
-  return `${textAt(halted, "by") || "Somebody"} halted them: ${textAt(halted, "reason")}. To continue: \`/ops unhalt because REASON\``;
+  return `${textAt(halted, "by") || "Somebody"} halted them: ${textAt(halted, "reason")}. To continue: \`/ops ${unhalt} because REASON\``;
 }
 
 /** The store goes on telling what is due; between replicas it only takes a little longer. */

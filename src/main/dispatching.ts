@@ -3,13 +3,14 @@
 import { randomBytes } from "node:crypto";
 import { auditView } from "../audit/view.ts";
 import { verbs } from "../commands/index.ts";
+import { isHalt } from "../core/halt.ts";
 import type { Policy } from "../core/policy.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { lentPeople } from "../dispatch/decide/lent-people.ts";
 import { type Dispatch, makeDispatch } from "../dispatch/dispatch.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { scheduleThings } from "../dispatch/procedures/store-schedule.ts";
-import { delegationThings, effectThings, freezeThings } from "../dispatch/request/temporary.ts";
+import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
 import { permalink } from "../integrations/slack/home.ts";
@@ -60,6 +61,7 @@ export async function openDispatch(
       clusters: operations.tracedClusters(clusters),
       ...{ people: base.knownOf(people), onCall, identity: identity.identity, channels: workspace.channels },
       temporary: [
+        () => haltThings(record),
         () => delegationThings({ store: record.store, clock }),
         () => freezeThings({ store: record.store, clock, log, policy: rules, freezesNow }),
         () => effectThings(systems.all),
@@ -79,7 +81,7 @@ export async function openDispatch(
       policyFile: policy.file,
       settingChanged: async (setting) => {
         if (setting === "policy") await accepted();
-        if (setting === "halted") await operations.lookAnew();
+        if (isHalt(setting)) await operations.lookAnew();
       },
       audit: auditView({ store: record.store, witness: record.witness, verifier: record.signer }),
       sealedBecause,

@@ -85,7 +85,7 @@ function connections(metrics: Metrics, sources: Sources, age: Age): void {
   }
   for (const part of sources.health.parts()) {
     // A halt is a decision, and no part that does not work.
-    if (part.kind !== "halt")
+    if (part.kind !== "halt" && part.kind !== "halt-agents")
       for (const name of ["countersign_component_down", "countersign_part_away"] as const)
         metrics.set(name, part.says === null ? 0 : 1, { part: partName(part) });
     if (partList[part.kind].stops)

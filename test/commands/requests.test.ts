@@ -203,19 +203,22 @@ for (const [decision, says] of decisions) {
 
 test("halt and unhalt are each other's undo and refuse what is already so", () => {
   const halted = { by: "ben", at: 5, reason: "a loop" };
-  const on = drafted(halt.decide({ halted: null }, {}, asking));
+  const on = drafted(halt.decide({ halted: null, agents: null }, { only: undefined }, asking));
   assert.deepEqual(on.goals, [{ kind: "setting", setting: "halted", value: true }]);
   assert.deepEqual(
     on.risks.map((risk) => risk.kind),
     ["stops-execution"],
   );
   assert.match(
-    refusedAs(halt.decide({ halted }, {}, asking)),
+    refusedAs(halt.decide({ halted, agents: null }, { only: undefined }, asking)),
     /^already-so: ben has already halted all changes \(“a loop”\).*unhalt/,
   );
-  const off = drafted(unhalt.decide({ halted }, {}, asking));
+  const off = drafted(unhalt.decide({ halted, agents: null }, { only: undefined }, asking));
   assert.equal(off.title, "Allow changes again (halted by ben: a loop)");
-  assert.match(refusedAs(unhalt.decide({ halted: null }, {}, asking)), /^already-so: Changes are not halted/);
+  assert.match(
+    refusedAs(unhalt.decide({ halted: null, agents: null }, { only: undefined }, asking)),
+    /^already-so: Changes are not halted/,
+  );
 });
 
 test("the audit log is searched as asked; many sentences also come as a file", async () => {

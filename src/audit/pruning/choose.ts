@@ -16,6 +16,8 @@ export interface Alive {
   readonly requests: ReadonlySet<RequestId>;
   /** Names of freezes that people set and that stand. */
   readonly freezes: ReadonlySet<string>;
+  /** Agents may be halted for months, while pruning goes on. */
+  readonly areAgentsHalted?: boolean;
 }
 
 /** A request that is over: whether its document may go. What it set and what still stands is known by it: who countersigned it, and why. */
@@ -24,6 +26,7 @@ export function isDone(request: Request, alive: Omit<Alive, "requests">): boolea
   return !settingChanges(request.plan.changes).some(
     ({ setting, item, after }) =>
       (setting === "policy" && textAt(after, "digest") === alive.policy) ||
+      (setting === "agents-halted" && alive.areAgentsHalted === true) ||
       (setting === "freezes" && alive.freezes.has(item ?? "")),
   );
 }
@@ -42,5 +45,6 @@ export function mayGo(record: AuditRecord, alive: Alive): boolean {
   if (request !== null && alive.requests.has(request)) return false;
   if (code === "policy.loaded" && textAt(details, "policy") === alive.policy) return false;
   if (code !== "setting.changed") return true;
+  if (textAt(details, "setting") === "agents-halted") return alive.areAgentsHalted !== true;
   return !(textAt(details, "setting") === "freezes" && alive.freezes.has(textAt(details, "item")));
 }

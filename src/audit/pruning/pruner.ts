@@ -124,7 +124,8 @@ export class Pruner {
     const sealed = await sealedBecause();
     if (sealed !== null) return { kind: "kept", why: sealed.message };
     if (proving === null) return notVouched;
-    const alive = { policy: policyDigest(), freezes: await freezes() };
+    const areAgentsHalted = (await store.settings.get("agents-halted")) !== null;
+    const alive = { policy: policyDigest(), freezes: await freezes(), areAgentsHalted };
     const { tree, signed } = proving;
     const now = clock.now();
     const reached = await reachedIn(await store.settings.get("pruning-reached"), this.#standing(tree, now));

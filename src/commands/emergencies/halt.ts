@@ -1,39 +1,49 @@
-// `halt`: nothing is executed any more until `unhalt`; reads and votes go on.
+// `halt`: nothing is executed any more until `unhalt`; reads and votes go on. `halt agents` stops agents alone, their reads too.
 import { defineChange } from "../../core/action.ts";
+import { haltWords } from "../../core/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { draft } from "../parts/change.ts";
+import { halts, onlyAgents, settleOnly } from "./parts/halted.ts";
+
+const ofAll = {
+  setting: "halted",
+  what: "all changes",
+  undo: "Allow changes again",
+  risk: "No request starts until somebody types `/ops unhalt`.",
+} as const;
+
+const ofAgents = {
+  setting: "agents-halted",
+  what: "agents",
+  undo: "Allow agents again",
+  risk: "Agents are refused, and nothing that they proposed starts, until somebody types `/ops unhalt agents`.",
+} as const;
 
 export const halt = defineChange({
   name: "halt",
   schema: 1,
-  summary: "Stop all changes by the bot at once",
-  examples: ["halt because the deploy bot is looping"],
-  params: {},
+  summary: "Stop all changes by the bot at once, or only agents",
+  examples: ["halt because the deploy bot is looping", "halt agents because one of them is looping"],
+  params: { only: onlyAgents("stop only agents and what they proposed") },
   needs: ["requests"],
-  observe: async ({ requests }) => ({ halted: await requests.halted() }),
-  decide: ({ halted }, _args, asking) => {
+  settle: settleOnly,
+  observe: halts,
+  decide: (now, { only }, asking) => {
+    const halted = only === undefined ? now.halted : now.agents;
+    const { setting, what, undo, risk } = only === undefined ? ofAll : ofAgents;
     if (halted !== null) {
       return refuse(
         "already-so",
-        `${halted.by} has already halted all changes (“${halted.reason}”).`,
-        "To continue: `/ops unhalt because REASON`",
+        `${halted.by} has already halted ${what} (“${halted.reason}”).`,
+        `To continue: \`/ops ${haltWords[setting].unhalt} because REASON\``,
       );
     }
     return draft({
-      title: "Halt all changes",
-      changes: [
-        { kind: "setting", setting: "halted", before: null, after: { by: asking.person.name, at: asking.requestedAt } },
-      ],
-      goals: [{ kind: "setting", setting: "halted", value: true }],
-      undo: { kind: "command", invocation: { verb: "unhalt", args: {} }, says: "Allow changes again" },
-      risks: [
-        {
-          kind: "stops-execution",
-          level: "medium",
-          says: "No request starts until somebody types `/ops unhalt`.",
-          object: "",
-        },
-      ],
+      title: `Halt ${what}`,
+      changes: [{ kind: "setting", setting, before: null, after: { by: asking.person.name, at: asking.requestedAt } }],
+      goals: [{ kind: "setting", setting, value: true }],
+      undo: { kind: "command", invocation: { verb: "unhalt", args: only === undefined ? {} : { only } }, says: undo },
+      risks: [{ kind: "stops-execution", level: "medium", says: risk, object: "" }],
       notes: ["Changes that were already sent are still watched to their end."],
     });
   },

@@ -1,31 +1,55 @@
-// `unhalt`: execution goes on after a `halt`.
+// `unhalt`: execution goes on after a `halt`; `unhalt agents` after `halt agents`. Neither ends the other halt.
 import { defineChange } from "../../core/action.ts";
+import { type Halt, type HaltSetting, haltWords } from "../../core/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { draft } from "../parts/change.ts";
+import { halts, onlyAgents, settleOnly } from "./parts/halted.ts";
+
+const ofAll = {
+  setting: "halted",
+  other: "agents-halted",
+  what: "Changes",
+  undo: "Halt again",
+  risk: "Approved requests start at once, unless they have expired.",
+} as const;
+
+const ofAgents = {
+  setting: "agents-halted",
+  other: "halted",
+  what: "Agents",
+  undo: "Halt agents again",
+  risk: "Agents are answered again. Their approved requests start at once, unless they have expired.",
+} as const;
 
 export const unhalt = defineChange({
   name: "unhalt",
   schema: 1,
-  summary: "Allow changes again after a halt",
-  examples: ["unhalt because the loop is fixed"],
-  params: {},
+  summary: "Allow changes or agents again after a halt",
+  examples: ["unhalt because the loop is fixed", "unhalt agents because the loop is fixed"],
+  params: { only: onlyAgents("end the halt of agents") },
   needs: ["requests"],
-  observe: async ({ requests }) => ({ halted: await requests.halted() }),
-  decide: ({ halted }) => {
-    if (halted === null) return refuse("already-so", "Changes are not halted.", "Open requests: `/ops approvals`");
+  settle: settleOnly,
+  observe: halts,
+  decide: (now, { only }) => {
+    const [halted, otherHalt] = only === undefined ? [now.halted, now.agents] : [now.agents, now.halted];
+    const { setting, other, what, undo, risk } = only === undefined ? ofAll : ofAgents;
+    if (halted === null)
+      return refuse(
+        "already-so",
+        `${what} are not halted.`,
+        otherHalt === null ? "Open requests: `/ops approvals`" : butHalted(other, otherHalt),
+      );
     return draft({
-      title: `Allow changes again (halted by ${halted.by}: ${halted.reason})`,
-      changes: [{ kind: "setting", setting: "halted", before: { by: halted.by, at: halted.at }, after: null }],
-      goals: [{ kind: "setting", setting: "halted", value: false }],
-      undo: { kind: "command", invocation: { verb: "halt", args: {} }, says: "Halt again" },
-      risks: [
-        {
-          kind: "resumes-execution",
-          level: "medium",
-          says: "Approved requests start at once, unless they have expired.",
-          object: "",
-        },
-      ],
+      title: `Allow ${what.toLowerCase()} again (halted by ${halted.by}: ${halted.reason})`,
+      changes: [{ kind: "setting", setting, before: { by: halted.by, at: halted.at }, after: null }],
+      goals: [{ kind: "setting", setting, value: false }],
+      undo: { kind: "command", invocation: { verb: "halt", args: only === undefined ? {} : { only } }, says: undo },
+      risks: [{ kind: "resumes-execution", level: "medium", says: risk, object: "" }],
     });
   },
 });
+
+function butHalted(setting: HaltSetting, { by, reason }: Halt): string {
+  const { what, unhalt: command } = haltWords[setting];
+  return `But ${by} has halted ${what.toLowerCase()} (“${reason}”). To continue: \`/ops ${command} because REASON\``;
+}

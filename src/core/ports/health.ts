@@ -14,6 +14,7 @@ export type PartKind =
   | "clock"
   | "restart"
   | "halt"
+  | "halt-agents"
   | "systems"
   | "cluster";
 

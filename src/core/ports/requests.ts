@@ -2,6 +2,7 @@
 
 import type { Asking } from "../action.ts";
 import type { AuditRecord } from "../audit.ts";
+import type { Halt, HaltSetting } from "../halt.ts";
 import type { RequestId } from "../ids.ts";
 import type { Text } from "../message.ts";
 import type { Target } from "../params.ts";
@@ -21,7 +22,7 @@ export interface Requests {
   standing(request: Request): Promise<Standing | Refusal>;
   /** Takes the request back before it starts, or ends its watching. Recorded; doing it twice refuses with `request-over`. */
   cancel(id: RequestId, by: Person, reason: string | null): Promise<Request | Refusal>;
-  halted(): Promise<{ readonly by: string; readonly at: number; readonly reason: string } | null>;
+  halted(which: HaltSetting): Promise<Halt | null>;
 }
 
 export interface Standing {

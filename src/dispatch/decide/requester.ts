@@ -1,6 +1,6 @@
 // Who a request is decided for and made as, now.
 
-import type { Person, PersonRef } from "../../core/person.ts";
+import { agentIn, type Person, type PersonRef } from "../../core/person.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Under } from "../../core/request.ts";
@@ -10,13 +10,14 @@ type Knowing = Pick<Deps, "people" | "inForce">;
 
 /**
  * Of a step the policy sees the requester, and clusters see the account. A sign-in grows old overnight, so the groups of the last
- * one count; whoever has left, or signed out, is refused as ever.
+ * one count; whoever has left, or signed out, is refused as ever. What an agent proposed stays the agent's.
  */
 export async function requesterOf(
   deps: Knowing,
   { requester, under }: { readonly requester: PersonRef; readonly under?: Pick<Under, "account"> },
 ): Promise<Person | Refusal> {
-  const found = await deps.people.person(requester.userId);
+  const self = await deps.people.person(requester.userId);
+  const found = isRefusal(self) ? self : { ...self, ...agentIn(requester) };
   if (isRefusal(found) || under === undefined) return found;
   const { isLapsed, lapsedGroups = [], unknownGroups: _, ...known } = found;
   const person = isLapsed === true ? { ...known, groups: [...known.groups, ...lapsedGroups] } : found;

@@ -83,7 +83,7 @@ async function notNow(deps: Deps, request: Request): Promise<string | null> {
   if (unknown !== null) return unknown;
   const sealed = deps.sealedBecause();
   if (sealed !== null) return sealed.message;
-  return changesOnlySettings(request.plan) ? null : haltNow(deps);
+  return changesOnlySettings(request.plan) ? null : haltNow(deps, request.requester);
 }
 
 /** The card says what it waits for: the holder's name, the halt, the freeze. */

@@ -8,6 +8,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { awaitsFollowUp, type Request } from "../../core/request.ts";
 import { decideNow } from "../decide/decide-now.ts";
 import { denied } from "../decide/denied.ts";
+import { requesterOf } from "../decide/requester.ts";
 import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
 import type { Handling } from "../handle.ts";
 import { invokeAgain } from "../parse/invoke.ts";
@@ -65,7 +66,7 @@ async function askNext(handling: Handling, first: Request): Promise<Refusal | nu
   const { followUp } = first.plan;
   const action = followUp === null ? undefined : deps.verbs.get(followUp.verb);
   if (followUp === null || action === undefined) return null;
-  const person = await deps.people.person(first.requester.userId);
+  const person = await requesterOf(deps, { requester: first.requester });
   if (isRefusal(person)) return person;
   const ports = handling.portsFor(person, action);
   const invoked = await invokeAgain(ports.clusters, action, followUp);

@@ -1,6 +1,7 @@
 // Whether anything may be written for a request at this very moment: asked before each change, and again right before it is sent.
 
 import { isInForce } from "../../approvals/freeze.ts";
+import { haltedNow } from "../../approvals/life-words.ts";
 import { frozenBy } from "../../approvals/set-freezes.ts";
 import { verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
 import { changesOnlySettings } from "../../core/plan.ts";
@@ -10,6 +11,7 @@ import { policyWithFreezes, type Through } from "../decide/decide-now.ts";
 import { requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { questionAbout } from "../plan/question.ts";
+import { haltIn, haltOver } from "../request/on-hold.ts";
 import { whyTimeIsOver } from "../timed/record.ts";
 
 /** Why not: a sealed log, a halt, a freeze that is in force by now; null when nothing is in the way. */
@@ -18,8 +20,8 @@ export async function mayWrite(deps: Deps, request: Request, how: Through = {}):
   if (sealed !== null) return sealed;
   // What only changes the bot's own settings goes on: otherwise nothing could ever be let go on again.
   if (changesOnlySettings(request.plan)) return null;
-  if ((await deps.store.settings.get("halted")) !== null)
-    return refuse("halted", "All changes are halted.", "To continue: `/ops unhalt because REASON`");
+  const halted = await haltOver(deps.store, request.requester);
+  if (halted !== null) return haltedNow(haltIn(halted));
   const over = (await whyStepIsOver(deps, request)) ?? (await whyTimeIsOver(deps, request));
   if (over !== null) return over;
   return how.throughFreezes === true ? null : frozenNow(deps, request);

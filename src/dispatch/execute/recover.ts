@@ -18,6 +18,7 @@ import { glassNow, goesThroughFreezes } from "../emergencies/break-glass.ts";
 import { notKnownHere } from "../known-here.ts";
 import { againText } from "../parse/command-text.ts";
 import { whyStepIsGated } from "../quality/step.ts";
+import { haltOver } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { carryOut } from "./carry-out.ts";
 import { finish } from "./execute.ts";
@@ -43,7 +44,7 @@ export async function recover(executing: Executing, id: RequestId, mustLeave: Mu
   if (deps.clock.now() < request.execution.leaseUntil) return { kind: "later", at: request.execution.leaseUntil };
   if (notKnownHere(deps, request) !== null) return { kind: "later", at: deps.clock.now() + newerAgainMs };
   // Looking up what was done bumps versions in the cluster: under a halt that waits too, and so does what comes after it.
-  const isHalted = request.state === "executing" && (await deps.store.settings.get("halted")) !== null;
+  const isHalted = request.state === "executing" && (await haltOver(deps.store, request.requester)) !== null;
   if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltedAgainMs };
   const acting = await whoLooks(executing, request);
   if (isRefusal(acting) && acting.code === "identity-unknown") return { kind: "later", at: deps.clock.now() + leaseMs };

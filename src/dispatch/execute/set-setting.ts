@@ -2,6 +2,7 @@
 
 import type { AuditEvent } from "../../core/audit.ts";
 import { digestOf } from "../../core/digest.ts";
+import { isHalt } from "../../core/halt.ts";
 import { at, isJsonObject, type Json, mapAt, numberAt, textAt } from "../../core/json.ts";
 import type { PlannedSetting, SettingChange } from "../../core/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -78,7 +79,7 @@ async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingCha
 
 /** A halt is on or off, whoever made it; anything else must be exactly what the plan was made from. */
 function isAsPlanned(change: SettingChange, before: Json | null): boolean {
-  if (change.setting === "halted") return (before === null) === (change.before === null);
+  if (isHalt(change.setting)) return (before === null) === (change.before === null);
   // By its words: the digest beside them is of the version of the bot that accepted it, and may be read otherwise by this one.
   if (change.setting === "policy")
     return digestOf(mapAt(before, "source")) === digestOf(mapAt(change.before, "source"));
@@ -89,7 +90,8 @@ function isAsPlanned(change: SettingChange, before: Json | null): boolean {
 function settingValue(deps: Deps, request: Request, { setting, after }: SettingChange): Json {
   if (after === null) return null;
   const reason = request.reasonInPlan ?? request.reason ?? "no reason given";
-  if (setting === "halted") return { by: request.requester.name, at: deps.clock.now(), reason };
+  const halt = { by: request.requester.name, at: deps.clock.now(), reason };
+  if (isHalt(setting)) return setting === "halted" ? halt : { ...halt, of: "agents" };
   if (setting === "policy" && isJsonObject(after)) return { ...after, at: deps.clock.now() };
   if (setting !== "freezes" || !isJsonObject(after)) return after;
   return { ...after, reason, by: { userId: request.requester.userId, name: request.requester.name } };

@@ -1,6 +1,7 @@
 // Watching a written result to its end: "done" is said only after it was read back.
 
 import type { Holder } from "../../approvals/events.ts";
+import { isHalt } from "../../core/halt.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json.ts";
 import type { ObjectRef } from "../../core/kube.ts";
@@ -15,6 +16,7 @@ import { followCanary } from "../canary/follow.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { followResult } from "../quality/follow.ts";
 import type { CardDeps } from "../request/messages.ts";
+import { otherHalt } from "../request/on-hold.ts";
 import { refreshCard } from "../request/refresh-card.ts";
 import { transition } from "../request/transition.ts";
 import { watchForBroken } from "./broken-pod.ts";
@@ -180,7 +182,9 @@ interface Following {
 async function followOne(acting: Acting, goal: Goal, { request, signal, progress }: Following): Promise<GoalOutcome> {
   const { deps, clusters } = acting;
   if (goal.kind === "setting") {
-    return settingGoal(goal, await deps.store.settings.get(goal.setting));
+    const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
+    const other = isHalt(goal.setting) && goal.value === false ? await otherHalt(deps, goal.setting) : null;
+    return other === null ? outcome : { ...outcome, says: `${outcome.says} ${other}` };
   }
   if (goal.kind === "effect") return followEffect(deps, request, goal, { signal, progress });
   if (goal.kind === "procedure") return followProcedure(deps, request, signal);
@@ -236,7 +240,7 @@ async function followSet(
 
 /** A halt is on or off, as is an entry of a list; of what else is set, its digest is compared. */
 function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }>, now: Json): GoalOutcome {
-  if (setting === "halted" || item !== undefined) {
+  if (isHalt(setting) || item !== undefined) {
     const on = (item === undefined ? now : entryOf(now, item)) !== null;
     return { kind: on === value ? "reached" : "failed", says: `${item ?? setting} is ${on ? "on" : "off"}.` };
   }

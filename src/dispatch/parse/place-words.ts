@@ -32,6 +32,7 @@ export function placeWords(
           .join(" ");
       continue;
     }
+    if (param.isAlone === true && (left.length !== 1 || isRefusal(param.read(left[0])))) continue;
     const word = param.place === "target" ? takeTarget(left, needed) : left.shift();
     if (word !== undefined) typed[key] = word;
   }

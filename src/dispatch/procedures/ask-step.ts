@@ -27,7 +27,7 @@ import { privateIncidentOf } from "../privacy/of-request.ts";
 import { reasonOutside } from "../privacy/words.ts";
 import type { Ask } from "../request/ask.ts";
 import { ask } from "../request/ask.ts";
-import { haltNow } from "../request/on-hold.ts";
+import { haltIn, haltOver } from "../request/on-hold.ts";
 import { deadlineOf } from "./course.ts";
 import type { StepInvoked } from "./plan-step.ts";
 import { invokeStep, planStep, reachOf } from "./plan-step.ts";
@@ -56,7 +56,8 @@ export async function changeTurn(at: AtTurn, command: Command, undone?: Changed)
   const { deps } = handling;
   if (step.role === "step" && now >= Math.min(run.turn.since + step.timeoutMs, run.backAt ?? Infinity))
     return stepFailed(`It could not start in time. ${run.turn.says === step.says ? "" : run.turn.says}`.trim());
-  const planned = (await haltNow(deps)) === null ? await plannedNow(at, command) : haltedNow();
+  const halted = await haltOver(deps.store, at.approved.requester);
+  const planned = halted === null ? await plannedNow(at, command) : haltedNow(haltIn(halted));
   if (isRefusal(planned)) {
     const isGone = undone !== undefined && gone.has(`${command.verb}: ${planned.code}`);
     return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(at, planned);

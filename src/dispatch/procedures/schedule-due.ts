@@ -1,5 +1,6 @@
 // The job of a schedule: at each of its times it starts a run or says why not, and moves on in the same transaction.
 
+import { haltedNow } from "../../approvals/life-words.ts";
 import { durationText } from "../../core/params.ts";
 import { askerOf } from "../../core/policy.ts";
 import type { Job } from "../../core/ports/store.ts";
@@ -17,7 +18,7 @@ import { isPassing } from "../execute/execute.ts";
 import type { Handling } from "../handle.ts";
 import { stepQuestions } from "../plan/step-questions.ts";
 import { plainEvent } from "../record.ts";
-import { haltNow } from "../request/on-hold.ts";
+import { agentsHalted, haltNow } from "../request/on-hold.ts";
 import type { Approval } from "./approval-of.ts";
 import { approvalOf } from "./approval-of.ts";
 import { beginRun } from "./store-run.ts";
@@ -107,7 +108,9 @@ async function whyNotNow(
   if (before !== null && isActive(before)) return `Its run ${before.id} has not ended.`;
   const steps = stepQuestions({ ...procedure, repeat: null });
   if (steps.some(({ verbKind }) => verbKind === "change") && (await haltNow(deps)) !== null)
-    return "All changes are halted.";
+    return haltedNow("halted").message;
+  if (approved.requester.agent !== undefined && (await agentsHalted(deps.store)) !== null)
+    return haltedNow("agents-halted").message;
   const person = await personAtTurn({ handling, ...approval });
   if (isRefusal(person)) return isPassing(person) ? person : person.message;
   for (const step of steps) {

@@ -1,4 +1,5 @@
 // The approvers of a private request get its card in a direct message, since they may be outside the incident.
+
 import type { PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -7,6 +8,7 @@ import { notice } from "../../incidents/words.ts";
 import type { Deps } from "../deps.ts";
 import { postTo } from "../incident-record/store-step.ts";
 import { cardOf } from "./messages.ts";
+import { haltOver } from "./on-hold.ts";
 
 /** People with a veto get it too. False, and nobody gets it, while these are unknown. Twice sends it once. */
 export async function sendDirectCards(deps: Deps, request: Request, able: readonly PersonRef[]): Promise<boolean> {
@@ -26,7 +28,7 @@ export async function sendDirectCards(deps: Deps, request: Request, able: readon
 export async function storeWithCard(deps: Deps, tx: Tx, next: Request): Promise<void> {
   if (!(await tx.requests.replace(next, next.revision - 1)))
     throw new Error(`request ${next.id} changed within its own transaction`);
-  await tx.outbox.put(cardOf(deps, next, { halted: await tx.settings.get("halted") }));
+  await tx.outbox.put(cardOf(deps, next, { halted: await haltOver(tx, next.requester) }));
 }
 
 /** A mention in a private channel notifies nobody outside it. */

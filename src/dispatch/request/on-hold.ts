@@ -1,26 +1,65 @@
 // What a halt means for a request: told wherever the request is shown, from the moment of the halt until the next start.
+import { type HaltSetting, haltWords } from "../../core/halt.ts";
 import { isJsonObject, type Json, numberAt, textAt } from "../../core/json.ts";
+import type { PersonRef } from "../../core/person.ts";
 import { plainTime } from "../../core/plain-text.ts";
 import { changesOnlySettings } from "../../core/plan.ts";
 import type { Store } from "../../core/ports/store.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/request.ts";
 import { visible } from "../../core/visible.ts";
+
+type Settings = Pick<Store, "settings">;
+type Requester = Pick<PersonRef, "agent">;
+
+export interface Halted {
+  readonly store: Settings;
+}
+
+/** The stored halt that holds for what this requester asks, for `haltSays` and `haltIn`. Where both do, that of all changes. */
+export async function haltOver({ settings }: Settings, { agent }: Requester): Promise<Json | null> {
+  const all = await settings.get("halted");
+  return all !== null || agent === undefined ? all : settings.get("agents-halted");
+}
+
+/** Which of the two a stored halt is. */
+export function haltIn(halted: Json): HaltSetting {
+  return textAt(halted, "of") === "agents" ? "agents-halted" : "halted";
+}
 
 /** Who halted, since when, why, and how it goes on; null where nothing is halted. */
 export function haltSays(halted: Json | null): string | null {
   if (!isJsonObject(halted)) return null;
+  const { message, hint } = refusalOf(halted);
+  return `${message} ${hint}`;
+}
+
+function refusalOf(halted: Json): Refusal {
+  const { what, unhalt } = haltWords[haltIn(halted)];
   const by = visible(textAt(halted, "by") || "somebody");
   const reason = visible(textAt(halted, "reason") || "no reason given");
   const since = plainTime(numberAt(halted, 0, "at"));
-  return `All changes are halted since ${since} by ${by} (“${reason}”). To continue: \`/ops unhalt because REASON\``;
+  return refuse(
+    "halted",
+    `${what} are halted since ${since} by ${by} (“${reason}”).`,
+    `To continue: \`/ops ${unhalt} because REASON\``,
+  );
 }
 
-export async function haltNow(deps: Halted): Promise<string | null> {
-  return haltSays(await deps.store.settings.get("halted"));
+/** Without a requester: of what people ask themselves. */
+export async function haltNow({ store }: Halted, requester: Requester = {}): Promise<string | null> {
+  return haltSays(await haltOver(store, requester));
 }
 
-export interface Halted {
-  readonly store: Pick<Store, "settings">;
+/** Whoever ends one halt is told that the other still holds. */
+export async function otherHalt({ store }: Halted, ended: HaltSetting): Promise<string | null> {
+  return haltSays(await store.settings.get(ended === "halted" ? "agents-halted" : "halted"));
+}
+
+/** Why no agent is answered now. A halt of all changes is not among the reasons: reads and votes go on under it. */
+export async function agentsHalted({ settings }: Settings): Promise<Refusal | null> {
+  const halted = await settings.get("agents-halted");
+  return halted === null ? null : refusalOf(halted);
 }
 
 /** As it stands: what is approved and halted waits, also before its execution finds that out. */

@@ -6,6 +6,7 @@ import { isCovered } from "../../core/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardStanding } from "./card-standing.ts";
 import { type CardDeps, cardOf } from "./messages.ts";
+import { haltOver } from "./on-hold.ts";
 
 export type Refreshing = Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock"> & CardDeps;
 
@@ -19,7 +20,7 @@ export async function refreshCard(deps: Refreshing, request: Request, progress: 
     // A heartbeat may have come between: progress is shown on the request as it is, so that it is not lost.
     const isCurrent = progress === null ? now.revision === request.revision : now.state === request.state;
     if (!isCurrent) return;
-    const halted = await tx.settings.get("halted");
+    const halted = await haltOver(tx, now.requester);
     await tx.outbox.put(cardOf(deps, now, { halted, progress, missing }));
   });
 }

@@ -1,7 +1,9 @@
 // What holds only for a while: the halt, freezes, who stands in for whom, and what was made in outside systems.
+
 import { delegationPart } from "../../commands/people/delegations.ts";
 import type { TemporaryThing } from "../../core/access.ts";
 import { isInForce } from "../../core/delegation.ts";
+import { haltWords } from "../../core/halt.ts";
 import { isJsonObject, type JsonObject, numberAt, textAt } from "../../core/json.ts";
 import { bold, code, type Part, time } from "../../core/message.ts";
 import type { EffectSystem } from "../../core/ports/effects.ts";
@@ -10,12 +12,24 @@ import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/visible.ts";
 import type { Deps } from "../deps.ts";
 import { freezesKnown } from "../emergencies/freezes.ts";
+import { type Halted, haltIn } from "./on-hold.ts";
 
 /** What holds for everybody. */
 export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
-  const halted = await deps.store.settings.get("halted");
-  const freezes = await frozenNow(deps);
-  return [...(isJsonObject(halted) ? [haltPart(halted)] : []), ...freezes.map(freezePart)];
+  return [...(await haltsNow(deps)).map(haltPart), ...(await frozenNow(deps)).map(freezePart)];
+}
+
+async function haltsNow({ store }: Halted): Promise<readonly JsonObject[]> {
+  return [await store.settings.get("halted"), await store.settings.get("agents-halted")].filter(isJsonObject);
+}
+
+/** For `temp`. */
+export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[]> {
+  return (await haltsNow(deps)).map((halted) => {
+    const { what, unhalt } = haltWords[haltIn(halted)];
+    const says = `${what} are halted by ${visible(textAt(halted, "by"))}: ${visible(textAt(halted, "reason"))}`;
+    return { id: unhalt.slice("un".length), what: says, userId: null, from: null, until: null };
+  });
 }
 
 /** Delegations only of the person themselves. */
@@ -38,13 +52,14 @@ export async function delegationParts(
 function haltPart(halted: JsonObject): Part {
   const [by, reason] = [textAt(halted, "by"), textAt(halted, "reason")];
   const why = reason === "" ? "" : ` (“${visible(reason)}”)`;
+  const { what, unhalt } = haltWords[haltIn(halted)];
   const text = [
-    bold("All changes are halted"),
+    bold(`${what} are halted`),
     ` by ${visible(by)} since `,
     time(numberAt(halted, 0, "at")),
     `${why}. To continue: `,
   ];
-  return { kind: "text", icon: "stop", text: [...text, code("/ops unhalt because …")] };
+  return { kind: "text", icon: "stop", text: [...text, code(`/ops ${unhalt} because …`)] };
 }
 
 function freezePart({ name, reason, ends }: FreezeTimes): Part {

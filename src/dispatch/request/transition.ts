@@ -19,6 +19,7 @@ import { lockKeys } from "../plan/lock-keys.ts";
 import { wakeJob } from "../procedures/store-run.ts";
 import { followTimed } from "../timed/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
+import { haltIn, haltOver } from "./on-hold.ts";
 import { refreshCard } from "./refresh-card.ts";
 
 export interface TransitionOptions {
@@ -90,13 +91,15 @@ async function stepStored(
 ): Promise<Stepped | Refusal | "look-again" | "not-there"> {
   return deps.store.transact(async (tx) => {
     // Asked together: on a database it is one way there and back.
-    const [request, halt] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
+    const [request, ofAll] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
     if (request === null) return "not-there";
     if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
+    const halt = request.requester.agent === undefined ? ofAll : await haltOver(tx, request.requester);
     const context: LifeContext = {
       now: deps.clock.now(),
       standings: looked?.standings ?? new Map(),
       halted: halt !== null,
+      halt: haltIn(halt),
     };
     const next = step(request, event, context);
     if (isRefusal(next)) return next;
@@ -118,7 +121,7 @@ async function stepStored(
 
 /** Writes what follows from a step, in its order: records, jobs, locks, and what people are told. */
 export async function follow(deps: Deps, tx: Tx, request: Request, effects: readonly Effect[]): Promise<void> {
-  const halted = effects.some(({ kind }) => kind === "card") ? await tx.settings.get("halted") : null;
+  const halted = effects.some(({ kind }) => kind === "card") ? await haltOver(tx, request.requester) : null;
   const records: AuditRecord[] = [];
   for (const effect of effects) {
     if (effect.kind === "audit") records.push(await append(tx, effect.event, deps.channels.audit));
