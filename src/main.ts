@@ -23,6 +23,7 @@ import type { Dispatch } from "./dispatch/dispatch.ts";
 import { guardedStore } from "./dispatch/privacy/guarded-store.ts";
 import { connectSlack } from "./integrations/slack/connect.ts";
 import type { Pace } from "./integrations/slack/outbox/pace.ts";
+import { openAgents } from "./main/agents.ts";
 import { type Base, makeBell, type Secrets } from "./main/base.ts";
 import { jumpRefusal, watchTheClock } from "./main/clock-watch.ts";
 import { makeClosing } from "./main/closing.ts";
@@ -48,7 +49,7 @@ import { deploymentRoute, webhookRoute } from "./main/webhook.ts";
 import { startAnew } from "./main/when-idle.ts";
 import { startWorkers } from "./main/workers.ts";
 import { admissionRoutes } from "./server/admission-webhook.ts";
-import { answering } from "./server/route.ts";
+import { type Answering, answering } from "./server/route.ts";
 import { steadyClock } from "./steady-clock.ts";
 import { readVersion } from "./version.ts";
 
@@ -233,15 +234,18 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   await scheduleReports(base, record.store);
   const { pace } = opening.options;
   const jobs = startWorkers(base, { record, workspace, identity, dispatch, operations, queue, pruning, pace });
-  const answer = answering(
+  const agents = openAgents(base, dispatch, identity.accountOf);
+  const routed = answering(
     [
       ...identity.routes,
+      ...agents.routes,
       ...admissionRoutes(dispatch.handling.deps),
       webhookRoute(base, dispatch),
       deploymentRoute(dispatch),
     ],
     base.log,
   );
+  const answer: Answering = (request, response) => agents.answer(request, response) || routed(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
   const isOneOfSome = base.database !== null && workspace.reached.mode === "socket";
   const seat = isOneOfSome ? await takeSeat({ ...base, store: record.store }) : null;
@@ -249,6 +253,8 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged);
   base.closing.add(() => connection.stop());
   const port = connection.mode === "socket" ? await serveRoutes(base, answer) : connection.port;
+  // Before the listener closes, so that whoever waits for a plan is answered.
+  base.closing.add(agents.stop);
   const operationsPort = await operations.serving({
     store: record.store,
     workspace,

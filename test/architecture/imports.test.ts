@@ -127,6 +127,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
     "test",
   ],
   "@secretlint/": ["src/integrations/secretlint", "test"],
+  zod: ["src/server/mcp"],
   "prom-client": ["src/metrics"],
   "@opentelemetry/": ["src/tracing"],
   pino: ["src/main.ts", "src/cli.ts", "src/cli", "test"],

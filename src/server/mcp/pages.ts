@@ -1,0 +1,71 @@
+// Long answers cut into pages.
+import { continued } from "./data.ts";
+
+/**
+ * Claude Code warns above 10,000 tokens and refuses above 25,000. Logs take two bytes or more for a token, hashes and base64 about
+ * one and a half, and no text takes less than one.
+ */
+export const pageBytes = 14_000;
+
+/** Nobody reads more: 2.8 MB. */
+export const mostPages = 200;
+
+/** In order; each page has at most `bytes`, or a single item. */
+export function packed<T>(items: readonly T[], bytes: number, sizeOf: (item: T) => number): readonly (readonly T[])[] {
+  let page: T[] = [];
+  const pages = [page];
+  let used = 0;
+  for (const item of items) {
+    const size = sizeOf(item);
+    if (page.length > 0 && used + size > bytes) {
+      page = [];
+      pages.push(page);
+      used = 0;
+    }
+    page.push(item);
+    used += size;
+  }
+  return pages;
+}
+
+/** Pieces of at most `bytes` that join to the text; no character is cut. */
+export function pieces(text: string, bytes: number): readonly string[] {
+  if (Buffer.byteLength(text) <= bytes) return [text];
+  const all = Buffer.from(text);
+  const cut: string[] = [];
+  for (let from = 0; from < all.length; ) {
+    let to = Math.min(from + bytes, all.length);
+    // In UTF-8 the later bytes of a character are 10xxxxxx.
+    while (((all[to] ?? 0) & 0xc0) === 0x80) to -= 1;
+    cut.push(all.toString("utf8", from, to));
+    from = to;
+  }
+  return cut;
+}
+
+/** Room for our own sentences around the block. */
+const ownBytes = 800;
+
+export function pagesOfLines(lines: readonly string[]): readonly (readonly string[])[] {
+  const room = pageBytes - ownBytes;
+  const fitting = lines.flatMap((line) =>
+    pieces(line, room - continued.length - 1).map((piece, index) => (index === 0 ? piece : `${continued}${piece}`)),
+  );
+  return packed(fitting, room, (line) => Buffer.byteLength(line) + 1);
+}
+
+export interface PagePlace {
+  /** From 1. */
+  readonly page: number;
+  readonly pages: number;
+  /** null on the last page that is kept. */
+  readonly nextCursor: string | null;
+}
+
+/** Our sentence under a page; none under an answer of one page. */
+export function pageNotice({ page, pages, nextCursor }: PagePlace, tool: string): readonly string[] {
+  if (pages === 1) return [];
+  const which = `Page ${page} of ${pages}.`;
+  if (nextCursor !== null) return [`${which} For the next page, call ${tool} with cursor "${nextCursor}".`];
+  return [page === pages ? which : `${which} Only ${mostPages} pages are kept. To see the rest, ask for less at once.`];
+}
