@@ -6,7 +6,13 @@ import { drillRule } from "./drills.ts";
 import { incidentSections } from "./incidents.ts";
 import { runbookRule, runbookSections } from "./runbooks.ts";
 import { addressesIn, freeAddresses, movedTo, type SignInAddresses } from "./sign-in/addresses.ts";
-import { accessSection, identitySection, impersonationLines, surePeopleRule } from "./sign-in/section.ts";
+import {
+  accessSection,
+  agentsSection,
+  identitySection,
+  impersonationLines,
+  surePeopleRule,
+} from "./sign-in/section.ts";
 import { demoPrices } from "./spark/seed.ts";
 import { systemSections, systemsRule } from "./systems.ts";
 
@@ -107,7 +113,7 @@ ${signIn === null ? "" : drillRule(`groups: engineers${known}`)}    - name: no-n
       replaces: two-people
 ${signIn === null ? "" : accessSection + runbookSections + incidentSections + demoPrices}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
-${signIn === null ? "" : `${identitySection(signIn)}${systemSections(clusters[0]?.name ?? "")}`}http:
+${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}`}http:
   port: ${signIn?.botPort ?? "0"}
 operations:
   port: 0 # health checks and metrics, on any free port

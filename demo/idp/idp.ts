@@ -2,10 +2,10 @@
 import { randomBytes } from "node:crypto";
 import { createServer, type Server } from "node:http";
 import { makeCodes } from "../sign-in/codes.ts";
-import { newTokenKey } from "../sign-in/jwt.ts";
+import { newTokenKey, type TokenKey } from "../sign-in/jwt.ts";
 import { makeBrowsers } from "./browsers.ts";
 import { type DirectoryPerson, demoPeople } from "./people.ts";
-import type { IdpClient } from "./request.ts";
+import type { IdpClient, IdpResource } from "./request.ts";
 import { type Inside, route } from "./routes.ts";
 import type { Grant } from "./token.ts";
 
@@ -15,6 +15,8 @@ export interface LocalIdpOptions {
   /** The demo's six by default. */
   readonly people?: readonly DirectoryPerson[];
   readonly clients: readonly IdpClient[];
+  /** None by default. */
+  readonly resources?: readonly IdpResource[];
   readonly clock?: { now(): number };
   /** Unguessable text of letters, digits, `-` and `_`. */
   readonly newSecret?: () => string;
@@ -22,6 +24,8 @@ export interface LocalIdpOptions {
 
 export interface LocalIdp {
   readonly issuer: string;
+  /** Signs with its key, for tests that need a token without a browser. */
+  readonly sign: TokenKey["sign"];
   /** Answers nothing more and cuts all connections. */
   readonly stop: () => Promise<void>;
 }
@@ -31,11 +35,13 @@ const CODE_MS = 60_000;
 
 /** Listens when it resolves; rejects when the port is taken. Keys and sessions are new at every start. */
 export async function startLocalIdp(options: LocalIdpOptions): Promise<LocalIdp> {
-  const { port, clients, people = demoPeople, clock = Date } = options;
+  const { port, clients, resources = [], people = demoPeople, clock = Date } = options;
   const newSecret = options.newSecret ?? (() => randomBytes(32).toString("base64url"));
   const now = (): number => clock.now();
   const parts: Omit<Inside, "issuer"> = {
-    clients,
+    clients: [...clients],
+    resources,
+    refreshTokens: new Map(),
     people,
     now,
     newSecret,
@@ -48,6 +54,7 @@ export async function startLocalIdp(options: LocalIdpOptions): Promise<LocalIdp>
   issuer = await listen(server, port);
   return {
     issuer,
+    sign: parts.key.sign,
     stop: async () => {
       server.closeAllConnections();
       await new Promise<void>((resolve) => server.close(() => resolve()));

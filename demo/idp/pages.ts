@@ -18,6 +18,12 @@ export interface Choice {
 
 const firstName = ({ name }: DirectoryPerson): string => name.split(" ")[0] ?? name;
 
+function wishOf({ api, scopes }: AuthorizationRequest): string {
+  if (api === null) return "know who you are: your name, your user name and your groups";
+  const wishes = Object.entries(api.scopes).flatMap(([scope, lets]) => (scopes.includes(scope) ? [lets] : []));
+  return `${wishes.join(", and to ")}, in your name at ${api.resource}`;
+}
+
 /** First whom the program hints at, else whom the browser was last; then all others. */
 export function sendChoice(response: ServerResponse, choice: Choice): void {
   const { visit, request, people, session, mustProve } = choice;
@@ -30,7 +36,7 @@ export function sendChoice(response: ServerResponse, choice: Choice): void {
   const why =
     session !== undefined && mustProve
       ? html`<p>You signed in before, but ${request.client.name} asks for a fresh sign-in.</p>`
-      : html`<p>${request.client.name} wants to know who you are: your name, your user name and your groups.</p>`;
+      : html`<p>${request.client.name} wants to ${wishOf(request)}.</p>`;
   sendPage(response, {
     status: 200,
     title: "Acme Robotics sign-in",

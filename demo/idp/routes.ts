@@ -6,12 +6,14 @@ import type { Browsers } from "./browsers.ts";
 import { nextOf } from "./next.ts";
 import { sendChoice, sendDeadEnd, sendHome, sendSecurityKey } from "./pages.ts";
 import { type DirectoryPerson, PASSWORD, SECURITY_KEY } from "./people.ts";
-import { type AuthorizationRequest, readRequest } from "./request.ts";
-import { exchange, type TokenParts } from "./token.ts";
+import { register } from "./register.ts";
+import { type AuthorizationRequest, type IdpResource, readRequest } from "./request.ts";
+import { exchange, revoke, type TokenParts } from "./token.ts";
 
 export interface Inside extends TokenParts {
   readonly people: readonly DirectoryPerson[];
   readonly browsers: Browsers;
+  readonly resources: readonly IdpResource[];
 }
 
 export interface Exchange {
@@ -27,11 +29,17 @@ export async function route(inside: Inside, exchanged: Exchange): Promise<void> 
   try {
     const { pathname, searchParams } = new URL(request.url ?? "/", inside.issuer);
     const key = `${request.method} ${pathname}`;
-    if (key === "GET /.well-known/openid-configuration") return sendJson(response, 200, discoveryOf(inside.issuer));
+    if (key === "GET /.well-known/openid-configuration" || key === "GET /.well-known/oauth-authorization-server")
+      return sendJson(response, 200, discoveryOf(inside));
     if (key === "GET /keys") return sendJson(response, 200, { keys: [inside.key.jwk] });
     if (key === "GET /authorize") return begin(inside, searchParams, exchanged);
-    if (key === "POST /token") {
-      const { status, body } = exchange(inside, await formOf(request), request.headers.authorization);
+    if (key === "POST /token" || key === "POST /revoke") {
+      const answer = key === "POST /token" ? exchange : revoke;
+      const { status, body } = answer(inside, await formOf(request), request.headers.authorization);
+      return sendJson(response, status, body);
+    }
+    if (key === "POST /register") {
+      const { status, body } = register(inside, await bodyOf(request));
       return sendJson(response, status, body);
     }
     const [, visit, button] = /^POST \/visits\/([\w-]+)\/(sign-in|security-key)$/.exec(key) ?? [];
@@ -44,16 +52,18 @@ export async function route(inside: Inside, exchanged: Exchange): Promise<void> 
   }
 }
 
-/** OpenID Connect Discovery 1.0, section 3; RFC 9207, section 3. */
-const discoveryOf = (issuer: string): Readonly<Record<string, unknown>> => ({
+/** OpenID Connect Discovery 1.0, section 3; RFC 8414, section 2; RFC 9207, section 3. */
+const discoveryOf = ({ issuer, resources }: Inside): Readonly<Record<string, unknown>> => ({
   issuer,
   authorization_endpoint: `${issuer}/authorize`,
   token_endpoint: `${issuer}/token`,
   jwks_uri: `${issuer}/keys`,
-  scopes_supported: ["openid", "profile", "email", "groups"],
+  registration_endpoint: `${issuer}/register`,
+  revocation_endpoint: `${issuer}/revoke`,
+  scopes_supported: ["openid", "profile", "email", "groups", ...resources.flatMap(({ scopes }) => Object.keys(scopes))],
   response_types_supported: ["code"],
   response_modes_supported: ["query"],
-  grant_types_supported: ["authorization_code"],
+  grant_types_supported: ["authorization_code", "refresh_token"],
   subject_types_supported: ["public"],
   acr_values_supported: [PASSWORD, SECURITY_KEY],
   id_token_signing_alg_values_supported: ["ES256"],
@@ -74,7 +84,7 @@ const discoveryOf = (issuer: string): Readonly<Record<string, unknown>> => ({
 });
 
 function begin(inside: Inside, asked: URLSearchParams, { request, response }: Exchange) {
-  const read = readRequest(asked, inside.clients);
+  const read = readRequest(asked, inside.clients, inside.resources);
   if (read.kind === "dead-end") return sendDeadEnd(response, 400, read.says);
   if (read.kind === "error") return redirect(response, backTo(inside, read, { error: read.error }));
   const browser = cookieOf(request, COOKIE) ?? inside.newSecret();
@@ -156,7 +166,9 @@ function backTo(inside: Inside, { redirectUri, state }: WayBack, answer: Readonl
 
 class TooLarge extends Error {}
 
-async function formOf(request: IncomingMessage): Promise<URLSearchParams> {
+const formOf = async (request: IncomingMessage) => new URLSearchParams(await bodyOf(request));
+
+async function bodyOf(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of request) {
@@ -165,7 +177,7 @@ async function formOf(request: IncomingMessage): Promise<URLSearchParams> {
     if (size > MOST_FORM_BYTES) throw new TooLarge();
     chunks.push(chunk);
   }
-  return new URLSearchParams(Buffer.concat(chunks).toString());
+  return Buffer.concat(chunks).toString();
 }
 
 function sendJson(response: ServerResponse, status: number, body: Readonly<Record<string, unknown>>): void {

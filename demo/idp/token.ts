@@ -1,7 +1,8 @@
-// The token endpoint: a code, its verifier and the client's secret against an ID token (RFC 6749, sections 2.3.1, 4.1.3, 5).
+// The token endpoint: a code, its verifier and the client's secret against tokens (RFC 6749, sections 2.3.1, 4.1.3, 5, 6).
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { Codes } from "../sign-in/codes.ts";
-import { halfHash, type TokenKey } from "../sign-in/jwt.ts";
+import { halfHash } from "../sign-in/jwt.ts";
+import { type ApiParts, apiTokens, refreshed } from "./api-tokens.ts";
 import { type DirectoryPerson, methodsOf } from "./people.ts";
 import type { AuthorizationRequest, IdpClient } from "./request.ts";
 
@@ -15,13 +16,10 @@ export interface Grant {
   readonly acr: string;
 }
 
-export interface TokenParts {
-  readonly issuer: string;
-  readonly clients: readonly IdpClient[];
+export interface TokenParts extends ApiParts {
+  /** Those that register themselves are added. */
+  readonly clients: IdpClient[];
   readonly codes: Codes<Grant>;
-  readonly key: TokenKey;
-  readonly now: () => number;
-  readonly newSecret: () => string;
 }
 
 export interface TokenAnswer {
@@ -34,6 +32,10 @@ const no = (status: number, error: string): TokenAnswer => ({ status, body: { er
 export function exchange(parts: TokenParts, form: URLSearchParams, authorization: string | undefined): TokenAnswer {
   const client = clientOf(parts.clients, form, authorization);
   if (client === undefined) return no(401, "invalid_client");
+  if (form.get("grant_type") === "refresh_token") {
+    const tokens = refreshed(parts, client.clientId, form);
+    return typeof tokens === "string" ? no(400, tokens) : { status: 200, body: tokens };
+  }
   if (form.get("grant_type") !== "authorization_code") return no(400, "unsupported_grant_type");
   const redeemed = parts.codes.redeem(form.get("code") ?? "");
   if (redeemed.kind !== "good") return no(400, "invalid_grant");
@@ -46,9 +48,29 @@ export function exchange(parts: TokenParts, form: URLSearchParams, authorization
     request.redirectUri === form.get("redirect_uri") &&
     request.codeChallenge === challenge;
   if (!isTheirs) return no(400, "invalid_grant");
-  const accessToken = parts.newSecret();
-  const body = { access_token: accessToken, token_type: "Bearer", expires_in: TOKEN_SECONDS };
-  return { status: 200, body: { ...body, id_token: parts.key.sign(claimsOf(parts, redeemed.what, accessToken)) } };
+  if (form.has("resource") && form.get("resource") !== request.api?.resource) return no(400, "invalid_target");
+  const body = tokensOf(parts, redeemed.what);
+  if (!request.scopes.includes("openid")) return { status: 200, body };
+  const idToken = parts.key.sign(claimsOf(parts, redeemed.what, body.access_token));
+  return { status: 200, body: { ...body, id_token: idToken } };
+}
+
+/** Without a resource the access token is good for nothing. */
+function tokensOf(parts: TokenParts, { request: { api, client, scopes }, person }: Grant) {
+  if (api === null) return { access_token: parts.newSecret(), token_type: "Bearer", expires_in: TOKEN_SECONDS };
+  return apiTokens(parts, {
+    ...{ subject: person.subject, clientId: client.clientId, resource: api.resource },
+    scopes: scopes.filter((scope) => Object.hasOwn(api.scopes, scope)),
+  });
+}
+
+/** RFC 7009: an unknown token is no error. */
+export function revoke(parts: TokenParts, form: URLSearchParams, authorization: string | undefined): TokenAnswer {
+  const client = clientOf(parts.clients, form, authorization);
+  if (client === undefined) return no(401, "invalid_client");
+  const held = parts.refreshTokens.get(form.get("token") ?? "");
+  if (held?.consent.clientId === client.clientId) held.newest = null;
+  return { status: 200, body: {} };
 }
 
 /** By `client_secret_basic`, `client_secret_post`, or for a public client by its id alone. */

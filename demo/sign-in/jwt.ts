@@ -1,11 +1,11 @@
-// ID tokens of the local sign-ins: a key pair, its public half as a JWK, and signing (RFC 7515, RFC 7517, RFC 7518).
+// Tokens of the local sign-ins: a key pair, its public half as a JWK, and signing (RFC 7515, RFC 7517, RFC 7518).
 import { createHash, generateKeyPairSync, type JsonWebKey, type KeyObject, sign } from "node:crypto";
 
 export interface TokenKey {
   readonly alg: "RS256" | "ES256";
   readonly kid: string;
   readonly jwk: JsonWebKey;
-  readonly sign: (claims: Readonly<Record<string, unknown>>) => string;
+  readonly sign: (claims: Readonly<Record<string, unknown>>, typ?: string) => string;
 }
 
 /** A new one at every start: tokens are good for minutes, and the other side asks for keys it does not know. */
@@ -20,8 +20,8 @@ export function newTokenKey(alg: TokenKey["alg"]): TokenKey {
     alg,
     kid,
     jwk: { ...bare, kid, alg, use: "sig" },
-    sign: (claims) => {
-      const input = `${encoded({ alg, kid, typ: "JWT" })}.${encoded(claims)}`;
+    sign: (claims, typ = "JWT") => {
+      const input = `${encoded({ alg, kid, typ })}.${encoded(claims)}`;
       return `${input}.${signature(privateKey, input)}`;
     },
   };

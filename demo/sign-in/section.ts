@@ -3,6 +3,8 @@ import { SECURITY_KEY } from "../idp/people.ts";
 import { originOf, type SignInAddresses } from "./addresses.ts";
 
 export const IDP_CLIENT = "countersign";
+/** Of `countersign login`; other programs register themselves. */
+export const LOGIN_CLIENT = "countersign-login";
 /** Of the local Slack's app. */
 export const SLACK_CLIENT = "1234567890.1234567890123";
 
@@ -60,3 +62,9 @@ export function identitySection({ botPort, idpPort }: SignInAddresses): string {
     clientId: "${SLACK_CLIENT}"
 `;
 }
+
+export const agentsSection = `agents: # Claude Code, VS Code and others read and propose at /mcp, with a person's token
+  approvers: [payments-leads, platform]
+  oauth:
+    loginClientId: ${LOGIN_CLIENT}
+`;

@@ -1,15 +1,17 @@
 // The demo's two sign-ins as one thing: its identity provider, and the client of the local Slack's app.
 import { randomBytes } from "node:crypto";
-import { startLocalIdp } from "../idp/idp.ts";
+import { resourceOf } from "../../src/core/agent-oauth.ts";
+import { type LocalIdp, startLocalIdp } from "../idp/idp.ts";
 import type { LocalSlackOptions } from "../slack/local-slack.ts";
 import { originOf, type SignInAddresses } from "./addresses.ts";
-import { IDP_CLIENT, SLACK_CLIENT } from "./section.ts";
+import { IDP_CLIENT, LOGIN_CLIENT, SLACK_CLIENT } from "./section.ts";
 
 export interface DemoSignIn {
   /** For the local Slack. */
   readonly slack: NonNullable<LocalSlackOptions["signIn"]>;
   /** For the bot, which finds neither of them in a file. */
   readonly secrets: { readonly providerClientSecret: string; readonly slackClientSecret: string };
+  readonly idp: LocalIdp;
   stop(): Promise<void>;
 }
 
@@ -26,6 +28,18 @@ export async function startDemoSignIn({ botPort, idpPort }: SignInAddresses): Pr
         redirectUris: [`${back}/login/provider/callback`],
         name: "Countersign",
       },
+      {
+        clientId: LOGIN_CLIENT,
+        clientSecret: null,
+        redirectUris: ["http://127.0.0.1/callback"],
+        name: "countersign login",
+      },
+    ],
+    resources: [
+      {
+        resource: resourceOf(back),
+        scopes: { read: "read what you may read", propose: "propose changes that people must approve" },
+      },
     ],
   });
   return {
@@ -35,6 +49,7 @@ export async function startDemoSignIn({ botPort, idpPort }: SignInAddresses): Pr
       redirectUrls: [`${back}/login/slack/callback`],
     },
     secrets,
+    idp,
     stop: () => idp.stop(),
   };
 }

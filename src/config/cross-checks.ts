@@ -4,6 +4,7 @@ import { listAt, textAt } from "../core/json.ts";
 import type { Problem } from "../core/settings.ts";
 import { listed, within } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
+import { agentOAuthProblems } from "./sections/agent-oauth.ts";
 import { strangersIn } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { retentionProblems } from "./sections/retention.ts";
@@ -13,6 +14,7 @@ export function problemsBetween(config: Config): readonly Problem[] {
   return [
     ...breakGlassProblems(config),
     ...impersonationProblems(config),
+    ...agentOAuthProblems(config),
     ...groupProblems(config),
     ...within(["onCall", "schedules"], strangersIn(config)),
     ...within(["access"], accessProblems(config)),

@@ -1,4 +1,5 @@
 // Agents: programs that read and propose with a person's token. The person is the requester, and the agent never votes.
+import type { AgentOAuth } from "./agent-oauth.ts";
 import type { GroupName } from "./ids.ts";
 
 export interface Agent {
@@ -26,6 +27,7 @@ export interface AgentsConfig {
     readonly openProposals: number;
     readonly proposalsPerHour: number;
   };
+  readonly oauth: AgentOAuth;
 }
 
 /** What well-known clients call themselves in MCP, in lower case. */

@@ -1,6 +1,7 @@
 // `agents`: programs that read and propose over MCP with a person's token.
 import * as s from "../../core/settings.ts";
 import { groups } from "../kinds.ts";
+import { oauth } from "./agent-oauth.ts";
 
 const client = s.object("An OAuth client of the provider.", ["id", "title"], {
   id: s.text("Its client id, as access tokens name it."),
@@ -25,5 +26,6 @@ export const agents = s.object(
     approvers: groups("Groups. One of their members approves what the rules would let the person do alone."),
     clients: s.list("Names of clients, for cards.", client, { default: [] }),
     limits,
+    oauth,
   },
 );

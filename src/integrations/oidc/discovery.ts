@@ -52,6 +52,7 @@ async function ask(settings: ProviderSettings, fetch: CustomFetch): Promise<Endp
 
 function endpointsOf(metadata: ServerMetadata): Endpoints {
   const text = (value: unknown): string => (typeof value === "string" ? value : "");
+  const texts = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(text) : []);
   const methods: unknown = metadata.token_endpoint_auth_methods_supported;
   return {
     authorization: text(metadata.authorization_endpoint),
@@ -60,6 +61,14 @@ function endpointsOf(metadata: ServerMetadata): Endpoints {
     userinfo: metadata.userinfo_endpoint === undefined ? null : text(metadata.userinfo_endpoint),
     namesIssuer: metadata.authorization_response_iss_parameter_supported === true,
     clientAuthentication: Array.isArray(methods) ? methods.map(text) : null,
+    ...(metadata.introspection_endpoint === undefined ? {} : { introspection: text(metadata.introspection_endpoint) }),
+    offers: {
+      pkce: texts(metadata.code_challenge_methods_supported).includes("S256"),
+      deviceFlow: metadata.device_authorization_endpoint !== undefined,
+      registration:
+        metadata.registration_endpoint !== undefined || metadata.client_id_metadata_document_supported === true,
+      scopes: texts(metadata.scopes_supported),
+    },
   };
 }
 

@@ -3,7 +3,7 @@ import { type Configuration, getJwksCache, setJwksCache } from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
 
 /** How long a key that the provider withdrew may still be taken. */
-const keptMs = 180_000;
+export const keysKeptMs = 180_000;
 
 /**
  * The SDK asks again for an unknown key only when its key set is a minute old, and never takes one of five minutes. Told that
@@ -26,7 +26,7 @@ export function openKeys(clock: Clock, systemSeconds: () => number): Keys {
   return {
     lend(configuration) {
       const now = clock.now();
-      if (kept === null || now < kept.at || now - kept.at >= keptMs) return;
+      if (kept === null || now < kept.at || now - kept.at >= keysKeptMs) return;
       const said = systemSeconds() - saidAgeSeconds;
       setJwksCache(configuration, { jwks: kept.set, uat: said });
       lent.set(configuration, said);

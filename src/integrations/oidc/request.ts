@@ -22,6 +22,7 @@ export function configurationOf(settings: ProviderSettings, endpoints: Endpoints
     token_endpoint: endpoints.token,
     jwks_uri: endpoints.keys,
     ...(endpoints.userinfo === null ? {} : { userinfo_endpoint: endpoints.userinfo }),
+    ...(endpoints.introspection === undefined ? {} : { introspection_endpoint: endpoints.introspection }),
     authorization_response_iss_parameter_supported: endpoints.namesIssuer,
   };
   const client = {

@@ -15,6 +15,16 @@ export interface Endpoints {
   readonly namesIssuer: boolean;
   /** `token_endpoint_auth_methods_supported`; null where the document is silent. */
   readonly clientAuthentication: readonly string[] | null;
+  /** RFC 7662; absent where the provider has none. */
+  readonly introspection?: string;
+  /** What the document says that agents' clients can use. */
+  readonly offers?: {
+    readonly pkce: boolean;
+    readonly deviceFlow: boolean;
+    /** Clients need no id from an admin: by RFC 7591, or by a document at their id. */
+    readonly registration: boolean;
+    readonly scopes: readonly string[];
+  };
 }
 
 export interface ProviderSettings {

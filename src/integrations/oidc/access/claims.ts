@@ -1,0 +1,77 @@
+// What the claims of an access token must say, whether a signature or the provider itself vouched for them: pure.
+import { agentScopes } from "../../../core/agent.ts";
+import type { AgentOAuth } from "../../../core/agent-oauth.ts";
+import { at, type JsonObject, textAt } from "../../../core/json.ts";
+import type { Bearer } from "../../../core/ports/agents.ts";
+
+/** `why` is a sentence of ours, with nothing of the token in it. */
+export interface NotTaken {
+  readonly kind: "invalid" | "unknown";
+  readonly why: string;
+}
+
+/** Claims that the provider stands for. */
+export interface Vouched {
+  readonly kind: "vouched";
+  readonly claims: JsonObject;
+}
+
+export const invalid = (says: string): NotTaken => ({ kind: "invalid", why: `The access token ${says}.` });
+
+export interface Expected extends Pick<AgentOAuth, "scopes" | "subjectClaim"> {
+  readonly issuer: string;
+  readonly audience: string;
+  /** The issuer that people's links name. */
+  readonly linkIssuer: string;
+}
+
+/** A token may come from a clock that is ahead; one that has expired gets no grace, since clients refresh. */
+const aheadMs = 30_000;
+
+export function bearerIn(claims: JsonObject, expected: Expected, now: number): Bearer | NotTaken {
+  const { iss, aud, exp, nbf } = claims;
+  if (iss !== expected.issuer) return otherIssuer(expected.issuer);
+  const granted = scopesIn(claims);
+  if (granted === null || isOtherKind(claims))
+    return invalid("has no scopes, or is an ID token or a refresh token. Send an access token");
+  if (![aud].flat().includes(expected.audience)) return invalid(`is for another audience than ${expected.audience}`);
+  if (typeof exp !== "number") return invalid("does not say when it expires");
+  if (exp * 1000 <= now) return invalid("has expired");
+  if (nbf !== undefined && !(typeof nbf === "number" && nbf * 1000 <= now + aheadMs))
+    return invalid("is not valid yet");
+  // RFC 9449, section 7.2: whoever stole such a token must not get in by leaving out the proof.
+  if (claims.cnf !== undefined) return invalid("is bound to a key (DPoP or mTLS). Send a plain bearer token");
+  const client = clientClaims.map((name) => textAt(claims, name)).find((one) => one !== "") ?? "";
+  if (!isId(client)) return invalid(`names no client in ${clientClaims.join(", ")}`);
+  const subject = textAt(claims, expected.subjectClaim);
+  if (!isId(subject) || isMachine(claims, { subject, client }))
+    return invalid(`names no person in its claim ${expected.subjectClaim}. An agent needs a person's token`);
+  const scopes = agentScopes.filter((scope) => granted.includes(expected.scopes[scope]));
+  return { subject: { issuer: expected.linkIssuer, subject }, client, scopes, expiresAt: exp * 1000 };
+}
+
+export const otherIssuer = (issuer: string): NotTaken => invalid(`is from another issuer than ${issuer}`);
+
+/** RFC 9068; Okta; Entra ID 2.0, Keycloak and Auth0; Entra ID 1.0. */
+const clientClaims = ["client_id", "cid", "azp", "appid"];
+
+const isId = (text: string): boolean => /^[\x20-\x7e]{1,255}$/.test(text) && text.trim() !== "";
+
+/** `scope` of RFC 9068; `scp` is a list at Okta and a text at Entra ID. Null: neither is there, as in an ID token. */
+function scopesIn(claims: JsonObject): readonly unknown[] | null {
+  const scopes = claims.scope ?? claims.scp;
+  if (typeof scopes === "string") return scopes.split(" ");
+  return Array.isArray(scopes) ? scopes : null;
+}
+
+/** At Entra ID an ID token has the audience of the access tokens, so the audience alone does not tell them apart. */
+function isOtherKind(claims: JsonObject): boolean {
+  if (claims.at_hash !== undefined || claims.c_hash !== undefined) return true;
+  const kinds = ["typ", "token_use", "token_type"].map((name) => textAt(claims, name).toLowerCase());
+  return kinds.some((kind) => /^(id|refresh|offline)(_token)?$/.test(kind));
+}
+
+/** Client credentials, as RFC 9068 (section 2.2), Auth0 and Entra ID mark them. */
+function isMachine(claims: JsonObject, { subject, client }: { subject: string; client: string }): boolean {
+  return subject === client || subject === `${client}@clients` || at(claims, "idtyp") === "app";
+}

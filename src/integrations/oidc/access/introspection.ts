@@ -1,0 +1,65 @@
+// Access tokens that only the provider can read: it is asked (RFC 7662), and its answer kept for half a minute.
+import { createHash } from "node:crypto";
+import { ResponseBodyError, tokenIntrospection } from "openid-client";
+import type { JsonObject } from "../../../core/json.ts";
+import { CallError } from "../call.ts";
+import { configurationOf } from "../request.ts";
+import { invalid, type NotTaken, type Vouched } from "./claims.ts";
+import { type Reach, unanswered } from "./reach.ts";
+
+/** How long a revoked token may still be taken. */
+const keptMs = 30_000;
+const mostKept = 1_000;
+/** Anybody can make up tokens, and each is a call with the bot's own client, which providers limit. */
+const mostPerSecond = 20;
+
+type Answer = Promise<Vouched | NotTaken>;
+
+export function openIntrospection(reach: Reach): (token: string) => Answer {
+  const { clock } = reach;
+  /** By digest, oldest first: no token stays in memory. */
+  const kept = new Map<string, { readonly answer: Answer; readonly at: number }>();
+  let calls = { second: 0, count: 0 };
+  return async (token) => {
+    const now = clock.now();
+    const key = createHash("sha256").update(token).digest("base64");
+    const known = kept.get(key);
+    if (known !== undefined && now >= known.at && now - known.at < keptMs) return known.answer;
+    const second = Math.floor(now / 1000);
+    calls = { second, count: calls.second === second ? calls.count + 1 : 1 };
+    if (calls.count > mostPerSecond)
+      return unanswered(reach, `is asked about ${mostPerSecond} tokens a second at most`);
+    const asked = { answer: introspect(reach, token), at: now };
+    kept.delete(key);
+    kept.set(key, asked);
+    if (kept.size > mostKept) kept.delete(kept.keys().next().value ?? key);
+    const answer = await asked.answer;
+    if (answer.kind === "unknown" && kept.get(key) === asked) kept.delete(key);
+    return answer;
+  };
+}
+
+/** Never rejects. */
+export async function introspect(reach: Reach, token: string): Answer {
+  const { settings, clock } = reach;
+  const endpoints = await reach.discover().catch((error: unknown) => unanswered(reach, error));
+  if ("kind" in endpoints) return endpoints;
+  if (endpoints.introspection === undefined) return unanswered(reach, "has no introspection endpoint");
+  try {
+    const configuration = configurationOf(settings, endpoints, reach);
+    const said = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
+    if (!said.active) return inactive;
+    // Section 2.2 lets both be left out: the issuer is who was asked, and the answer holds as long as it is kept.
+    const implied = { iss: settings.issuer, exp: Math.ceil((clock.now() + keptMs) / 1000) };
+    return { kind: "vouched", claims: { ...implied, ...(said as JsonObject) } };
+  } catch (error) {
+    if (error instanceof ResponseBodyError && error.error === "unsupported_token_type") return inactive;
+    const cause = error instanceof Error && error.cause instanceof CallError ? error.cause : null;
+    return unanswered(
+      reach,
+      cause ?? "refused the bot's client at its introspection endpoint, or gave no usable answer",
+    );
+  }
+}
+
+const inactive = invalid("has expired, was revoked, or is unknown to the provider");

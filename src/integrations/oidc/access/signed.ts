@@ -1,0 +1,80 @@
+// Access tokens that are JWTs: held against the provider's published keys, which are asked for sparingly.
+import { compactVerify, createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet } from "jose";
+import type { JsonObject } from "../../../core/json.ts";
+import { CallError } from "../call.ts";
+import { keysKeptMs } from "../keys.ts";
+import { signingAlgorithms } from "../settings.ts";
+import { invalid, type NotTaken, otherIssuer, type Vouched } from "./claims.ts";
+import { type Reach, unanswered } from "./reach.ts";
+
+/** Anybody can send a token with a new key id: the provider is asked once in this time, whatever came of it. */
+const askAgainMs = 10_000;
+
+type KeySet = ReturnType<typeof createLocalJWKSet>;
+
+/** Rejects with what `unanswered` reads. */
+export async function publishedKeys({ discover, fetch }: Reach): Promise<KeySet> {
+  const headers = { accept: "application/json" };
+  const answer = await fetch((await discover()).keys, { method: "GET", headers, body: undefined, redirect: "manual" });
+  if (answer.status !== 200) throw new CallError(`answered with HTTP ${answer.status} when asked for its keys`);
+  try {
+    return createLocalJWKSet((await answer.json()) as JSONWebKeySet);
+  } catch {
+    throw new CallError("publishes keys that cannot be read");
+  }
+}
+
+export function openSigned(reach: Reach): (token: string) => Promise<Vouched | NotTaken> {
+  const { clock, settings } = reach;
+  let kept: { readonly keys: KeySet; readonly at: number } | null = null;
+  let asked: { readonly keys: Promise<KeySet | NotTaken>; readonly at: number } | null = null;
+  const isWithin = (at: number, ms: number): boolean => clock.now() >= at && clock.now() - at < ms;
+  const ask = async (): Promise<KeySet | NotTaken> => {
+    try {
+      kept = { keys: await publishedKeys(reach), at: clock.now() };
+      return kept.keys;
+    } catch (error) {
+      return unanswered(reach, error);
+    }
+  };
+  const newest = (): Promise<KeySet | NotTaken> => {
+    if (asked === null || !isWithin(asked.at, askAgainMs)) asked = { keys: ask(), at: clock.now() };
+    return asked.keys;
+  };
+  return async (token) => {
+    const claims = claimsIn(token);
+    if (claims === null) return invalid("is not a JWT. For opaque tokens the bot's admin sets agents.oauth.introspect");
+    if (claims.iss !== settings.issuer) return otherIssuer(settings.issuer);
+    const known = kept !== null && isWithin(kept.at, keysKeptMs) ? await signatureOf(token, kept.keys) : "no-key";
+    if (known !== "no-key") return verdictOf(known, claims);
+    const keys = await newest();
+    return typeof keys === "function" ? verdictOf(await signatureOf(token, keys), claims) : keys;
+  };
+}
+
+function claimsIn(token: string): JsonObject | null {
+  try {
+    return decodeJwt(token) as JsonObject;
+  } catch {
+    return null;
+  }
+}
+
+type Signature = "good" | "no-key" | "algorithm" | "bad";
+
+async function signatureOf(token: string, keys: KeySet): Promise<Signature> {
+  try {
+    const { protectedHeader } = await compactVerify(token, keys, { algorithms: [...signingAlgorithms] });
+    // RFC 7797 would let the signature cover other bytes than the claims that were read.
+    return protectedHeader.crit === undefined ? "good" : "bad";
+  } catch (error) {
+    if (error instanceof errors.JWKSNoMatchingKey) return "no-key";
+    return error instanceof errors.JOSEAlgNotAllowed ? "algorithm" : "bad";
+  }
+}
+
+function verdictOf(signature: Signature, claims: JsonObject): Vouched | NotTaken {
+  if (signature === "good") return { kind: "vouched", claims };
+  if (signature === "algorithm") return invalid(`is signed with none of ${signingAlgorithms.join(", ")}`);
+  return invalid(signature === "bad" ? "has a wrong signature" : "is signed with none of the provider's keys");
+}

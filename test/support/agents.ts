@@ -1,0 +1,131 @@
+// The whole bot with agents, for one test file: the demo's provider, its six people linked, and tokens without a browser.
+import { randomBytes } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after } from "node:test";
+import { DEMO_BOT } from "../../demo/cluster/seed/demo.ts";
+import { signInRights } from "../../demo/cluster/seed/rights.ts";
+import type { LocalIdp } from "../../demo/idp/idp.ts";
+import { type DirectoryPerson, demoPeople } from "../../demo/idp/people.ts";
+import { freeAddresses, originOf, type SignInAddresses } from "../../demo/sign-in/addresses.ts";
+import { agentsSection, identitySection, impersonationLines } from "../../demo/sign-in/section.ts";
+import { startDemoSignIn } from "../../demo/sign-in/start.ts";
+import { sealRecord } from "../../src/audit/chain.ts";
+import { readConfig } from "../../src/cli/settings.ts";
+import { systemClock } from "../../src/clock.ts";
+import { type AgentScope, agentScopes } from "../../src/core/agent.ts";
+import { newNonce } from "../../src/core/ids.ts";
+import { acceptFile, acceptLine } from "../../src/main/policy.ts";
+import { openStore } from "../../src/store/open.ts";
+import { silent } from "../store/samples.ts";
+import { ana, ben, chloe, dev, type Ending, eve, finn, startTown, type Town, type TownOptions } from "./town.ts";
+
+/** In the order of `demoPeople`. */
+const users = [ana, ben, chloe, dev, eve, finn];
+
+export interface AgentTownOptions extends Pick<TownOptions, "config" | "podReadyMs" | "program"> {
+  /** Member ids of those who have not typed `/ops login`. */
+  readonly unlinked?: readonly string[];
+  /** For each start of the bot, such as its clock. */
+  readonly bot?: Parameters<Town["startBot"]>[0];
+}
+
+export interface TokenOptions {
+  /** Default: `test-agent`. */
+  readonly client?: string;
+  /** Default: both. */
+  readonly scopes?: readonly AgentScope[];
+  /** Over the usual ones; undefined leaves one out. */
+  readonly claims?: Readonly<Record<string, unknown>>;
+}
+
+export interface AgentTown extends Town {
+  readonly baseUrl: string;
+  readonly mcpUrl: string;
+  readonly idp: LocalIdp;
+  /** An access token of the demo's provider, good for a month so that a test may move the clock. */
+  tokenFor(user: string, options?: TokenOptions): string;
+  /** Starts the bot again with this text accepted. */
+  reconfigure(change: (text: string) => string): Promise<void>;
+}
+
+/** To be awaited while the file is read; the bot runs when it resolves, and ends after the file's last test. */
+export async function sharedAgentTown(options: AgentTownOptions = {}): Promise<AgentTown> {
+  const cleanUp: (() => Promise<void>)[] = [];
+  after(async () => {
+    for (const work of cleanUp.reverse()) await work();
+  });
+  return startAgentTown({ after: (work) => void cleanUp.push(work) }, options);
+}
+
+/** `options.config` gets a text that ends with the section `agents`, so keys of it can be appended. */
+export async function startAgentTown(t: Ending, options: AgentTownOptions = {}): Promise<AgentTown> {
+  const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
+  const { idp, slack, secrets, stop } = await startDemoSignIn(addresses);
+  t.after(stop);
+  const { config = (text: string) => text, unlinked = [], bot = {} } = options;
+  const town = await startTown(t, {
+    ...options,
+    config: (text) => config(withAgents(text, addresses)),
+    slack: { signIn: slack },
+    identitySecrets: secrets,
+  });
+  const { access } = readConfig(town.configFile);
+  if (access.roles.length === 0)
+    town.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: access.namespace } });
+  for (const object of signInRights(DEMO_BOT, access)) town.cluster.objects.put(object);
+  await link(town, { issuer: idp.issuer, who: users.filter((user) => !unlinked.includes(user)) });
+  await town.startBot(bot);
+  const baseUrl = originOf(addresses.botPort);
+  const mcpUrl = `${baseUrl}/mcp`;
+  return {
+    ...{ ...town, baseUrl, mcpUrl, idp },
+    tokenFor(user, { client = "test-agent", scopes = agentScopes, claims = {} } = {}) {
+      const iat = Math.floor(Date.now() / 1000);
+      const who = { iss: idp.issuer, sub: personOf(user).subject, client_id: client };
+      return idp.sign(
+        { ...who, aud: mcpUrl, scope: scopes.join(" "), iat, exp: iat + 30 * 86_400, ...claims },
+        "at+jwt",
+      );
+    },
+    async reconfigure(change) {
+      await town.stopBot();
+      writeFileSync(town.configFile, change(readFileSync(town.configFile, "utf8")));
+      const changed = readConfig(town.configFile);
+      writeFileSync(acceptFile(changed), `${acceptLine(changed.policy.digest)}\n`);
+      await town.startBot(bot);
+    },
+  };
+}
+
+function withAgents(text: string, addresses: SignInAddresses): string {
+  const known = text
+    .replace("    default: true\n", `    default: true\n${impersonationLines}`)
+    .replace(/^ {4}slackUserGroup: "@([a-z-]+)".*$/gm, "$&\n    idpGroups: $1")
+    .replace("http:\n  port: 0", `http:\n  port: ${addresses.botPort}`);
+  return `${known}${identitySection(addresses)}${agentsSection}`;
+}
+
+function personOf(user: string): DirectoryPerson {
+  const person = demoPeople[users.indexOf(user)];
+  if (person === undefined) throw new Error(`${user} is none of the demo's people`);
+  return person;
+}
+
+/** The rows that `/ops login` leaves, written before the bot opens its store. */
+async function link(town: Town, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
+  const means = { clock: systemClock, random: randomBytes, log: silent, seal: sealRecord };
+  const store = await openStore({ directory: join(town.directory, "data"), ...means });
+  const times = { linkedAt: Date.now(), seenAt: Date.now(), steppedUpAt: null };
+  const written = store.transact(async (tx) => {
+    for (const userId of who) {
+      const { subject, userName: email, groups } = personOf(userId);
+      await tx.links.insert({
+        ...{ id: newNonce(randomBytes), endedAt: null, revision: 1 },
+        account: { enterpriseId: null, teamId: town.slack.team.id, userId },
+        link: { issuer, subject, claims: { email }, groups, ...times },
+      });
+    }
+  });
+  await written.finally(() => store.close());
+}
