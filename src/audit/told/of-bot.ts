@@ -12,7 +12,8 @@ function readsIn({ details }: AuditRecord, names: Names) {
   const verbs = new Map<string, Set<string>>();
   for (const read of listAt(details, "reads")) {
     const userId = textAt(read, "userId");
-    verbs.set(userId, (verbs.get(userId) ?? new Set()).add(textAt(read, "verb")));
+    const verb = textAt(read, "verb") + (textAt(read, "agent") === "" ? "" : " by an agent");
+    verbs.set(userId, (verbs.get(userId) ?? new Set()).add(verb));
   }
   return listed([...verbs].map(([userId, asked]) => say`${names.of(userId)} (${[...asked].join(", ")})`));
 }
@@ -21,6 +22,7 @@ function settingWords(details: JsonObject): string {
   const [setting, item] = [textAt(details, "setting"), textAt(details, "item")];
   const isOn = details.after !== null && details.after !== false;
   if (setting === "halted") return isOn ? "halted all execution" : "allowed changes again";
+  if (setting === "agents-halted") return isOn ? "halted agents" : "allowed agents again";
   if (setting === "freezes") return `${isOn ? "set" : "ended"} the freeze ${item}`;
   if (setting === "audit-log") return "accepted the audit log as it is";
   return `${isOn ? "set" : "ended"} ${setting}${item === "" ? "" : ` ${item}`}`;
