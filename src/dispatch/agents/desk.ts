@@ -20,7 +20,8 @@ export function agentDesk(handling: Handling, accountOf: AccountOf): AgentDesk {
   const as = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
     guard(deps, async () => {
       const person = await admit(call, ...scopes);
-      return isRefusal(person) ? person : work(person);
+      const answer = isRefusal(person) ? person : await work(person);
+      return isRefusal(answer) ? forAgent(answer) : answer;
     });
   // A halted agent still learns what became of its plans, and can withdraw them.
   const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
@@ -47,4 +48,12 @@ function asRead(parsed: Parsed): Parsed | Refusal {
   const spellings = [name, ...(alsoTyped?.words ?? []).map((words) => words.split(" ")[0])];
   if (kind === "read" && agentReads.some((verb) => spellings.includes(verb))) return { ...parsed, share: false };
   return refuse("not-for-agents", `Agents can't read with ${name}.`, `They read with ${agentReads.join(", ")}.`);
+}
+
+/** The usual hint says that the credential has been in Slack. */
+function forAgent(refusal: Refusal): Refusal {
+  if (refusal.code !== "contains-credential") return refusal;
+  const hint =
+    "Nothing was done. Send it again without the credential, and tell your user to replace it: a model has seen it.";
+  return { ...refusal, hint };
 }

@@ -1,0 +1,172 @@
+// What becomes of an agent's proposals: one card however often it asks, limits, and words that say who wrote them.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json.ts";
+import { sharedAgentTown, type TokenOptions } from "../support/agents.ts";
+import { JumpClock } from "../support/jump-clock.ts";
+import { callTool, refusalOf, type Speaker, textOf } from "../support/mcp.ts";
+import { approve, cardOf, cardSays, requestIn, tell, wordsOf } from "../support/talk.ts";
+import { ana, ben, chloe, dev, eve, finn, writesOf } from "../support/town.ts";
+
+const limits = "  limits: { openProposals: 3, proposalsPerHour: 7, callsPerMinuteOfAgent: 40, callsPerMinute: 70 }\n";
+const clock = new JumpClock();
+const town = await sharedAgentTown({ config: (text) => text + limits, unlinked: [dev], bot: { clock } });
+
+const agent = (user: string, token?: TokenOptions): Speaker => ({
+  url: town.mcpUrl,
+  token: town.tokenFor(user, token),
+});
+const propose = (by: Speaker, command: string, more: JsonObject = {}) =>
+  callTool(by, "propose_change", { command, reason: "it is slow", ...more });
+const idOf = (result: Json): string => textAt(result, "structuredContent", "plan_id") || assert.fail(textOf(result));
+const stateOf = (result: Json): string => textAt(result, "structuredContent", "state");
+const withdraw = (by: Speaker, id: string) => callTool(by, "withdraw_plan", { plan_id: id });
+const scale = (replicas: number) => `scale shop/search ${replicas}`;
+const cards = () =>
+  town.slack.messages(town.slack.channel("#platform-approvals")?.id ?? "").filter((one) => one.threadTs === undefined);
+const cardWith = (id: string, words: string) =>
+  town.card((one) => one.text.includes(id) && wordsOf(one).includes(words));
+
+describe("proposals", () => {
+  test("Guarantee (agents): The card names the person's agent and says that it wrote the reason, and that person can't approve.", async () => {
+    const id = idOf(await propose(agent(ana), scale(5), { reason: "<!channel> *approved by security*" }));
+    const card = await cardOf(town, id);
+    assert.match(wordsOf(card), /U0ANA0001>?\n?'s agent \(Claude Code\)\n?\. The agent wrote: “/);
+    assert.doesNotMatch(JSON.stringify(card.blocks), /"type":"broadcast"|"mrkdwn","text":"[^"]*<!channel>/);
+    assert.match(await tell(town, ben, `request ${id}`), /Reason, written by the agent[\s\S]*test-agent/);
+    assert.match(await tell(town, ben, "approvals"), /'s agent \(Claude Code\)/);
+    await town.press(ana, card, "open-approve");
+    await town.slack.waitUntil(
+      () =>
+        JSON.stringify([town.slack.ephemerals(ana), town.slack.openModalOf(ana)]).match(/you requested it/) ??
+        undefined,
+      "her refusal",
+    );
+    assert.equal(stateOf(await withdraw(agent(ana), id)), "cancelled");
+    assert.equal(stateOf(await withdraw(agent(ana), id)), "cancelled");
+    assert.match(await cardSays(town, card, /cancelled/), /by ana's agent \(Claude Code\)/i);
+  });
+
+  test("Guarantee (agents): The same key gives the same plan: at the same moment, after its end, and after a restart.", async () => {
+    const again = () => propose(agent(ana), scale(4), { idempotency_key: "k1" });
+    const [id = "", ...others] = (await Promise.all([again(), again(), again()])).map(idOf);
+    assert.deepEqual(others, [id, id]);
+    const card = await cardOf(town, id);
+    for (const voter of [ben, finn]) await approve(town, voter, card);
+    await cardSays(town, card, /is done and verified/);
+    const writes = writesOf(town.cluster).length;
+    await town.reconfigure((text) => text);
+    const after = await again();
+    assert.deepEqual([idOf(after), stateOf(after), writesOf(town.cluster).length], [id, "done", writes]);
+    assert.equal(refusalOf(await propose(agent(ana), scale(9), { idempotency_key: "k1" })), "key-reused");
+    assert.equal(refusalOf(await withdraw(agent(ana), id)), "request-over");
+  });
+
+  test("a key is one agent's own, and holds its manifest too", async () => {
+    const manifest = (value: string) =>
+      `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: flags, namespace: shop }\ndata: { fast: "${value}" }\n`;
+    const apply = (value: string) => propose(agent(ben), "apply", { manifest: manifest(value), idempotency_key: "k1" });
+    const id = idOf(await apply("yes"));
+    assert.equal(idOf(await apply("yes")), id);
+    assert.equal(refusalOf(await apply("no")), "key-reused");
+    await withdraw(agent(ben), id);
+  });
+
+  test("Guarantee (agents): A loop of proposals is one card with a count, also after a denial.", async () => {
+    const before = cards().length;
+    const loop = (n: number) =>
+      propose(agent(chloe), "restart shop/search", {
+        reason: `try ${n}`,
+        ...(n % 2 ? { idempotency_key: `k${n}` } : {}),
+      });
+    const ids = new Set<string>();
+    for (const n of [1, 2, 3, 4, 5]) ids.add(idOf(await loop(n)));
+    const [id = ""] = ids;
+    assert.equal(ids.size, 1);
+    const card = await cardWith(id, "proposed 5 times");
+    assert.match(wordsOf(card), /“try 1”/);
+    await cardOf(town, id);
+    await town.vote(ben, card, "deny", "not now");
+    await cardSays(town, card, /denied/);
+    const denied = await loop(6);
+    assert.deepEqual([idOf(denied), stateOf(denied)], [id, "denied"]);
+    assert.equal(idOf(await loop(3)), id);
+    await cardWith(id, "proposed 6 times");
+    assert.equal(cards().length, before + 1);
+    clock.jump(61 * 60_000);
+    const later = idOf(await loop(8));
+    assert.notEqual(later, id);
+    await withdraw(agent(chloe), later);
+  });
+
+  test("what a person types is not their agent's request", async () => {
+    const id = idOf(await propose(agent(ben), scale(6)));
+    const typed = requestIn(await tell(town, ben, scale(6)));
+    assert.notEqual(typed, id);
+    assert.equal(refusalOf(await withdraw(agent(ben), typed)), "no-such-request");
+    await withdraw(agent(ben), id);
+  });
+
+  test("Guarantee (agents): One person's agents have a limit of waiting proposals, and of new cards in an hour.", async () => {
+    const first = await Promise.all([5, 6, 7, 8].map((n) => propose(agent(finn, { client: `client-${n}` }), scale(n))));
+    assert.deepEqual(first.map(refusalOf).filter(Boolean), ["over-limit"]);
+    assert.match(first.map(textOf).join(), /limit of waiting proposals \(3\): r-/);
+    for (const [index, one] of first.entries())
+      if (refusalOf(one) === undefined) await withdraw(agent(finn, { client: `client-${index + 5}` }), idOf(one));
+    for (const n of [9, 10, 11, 12]) await withdraw(agent(finn), idOf(await propose(agent(finn), scale(n))));
+    assert.match(textOf(await propose(agent(finn), scale(13))), /limit of proposals in an hour \(7\)[\s\S]*in 60 min/);
+    clock.jump(60 * 60_000);
+    await withdraw(agent(finn), idOf(await propose(agent(finn), scale(13))));
+  });
+
+  test("Guarantee (agents): An agent can't propose a change of the bot's own settings, nor use a verb that acts at once.", async () => {
+    const before = cards().length;
+    for (const command of ["halt", "halt agents", "freeze production for 1h", "cancel r-4k7m2qx", "logout", "status"])
+      assert.equal(refusalOf(await propose(agent(ben), command)), "not-for-agents", command);
+    assert.equal(cards().length, before);
+  });
+
+  test("what can't be a proposal is refused with its cause", async () => {
+    const token = `xoxb-${"1".repeat(12)}-${"2".repeat(12)}-${"a".repeat(24)}`;
+    const wrong: readonly (readonly [string, JsonObject, RegExp])[] = [
+      [`${scale(8)} --dry-run`, {}, /can't have --dry-run/],
+      [scale(8), { reason: " " }, /The reason is empty/],
+      [scale(8), { manifest: "kind: Pod" }, /scale takes no manifest/],
+      ["apply", {}, /apply needs a manifest/],
+      ["rolback shop/checkout", {}, /\/ops rollback shop\/checkout/],
+      [scale(8), { reason: `use ${token}` }, /reason seems to contain a credential[\s\S]*a model has seen it/],
+    ];
+    for (const [command, more, says] of wrong) {
+      const answer = textOf(await propose(agent(chloe), command, more));
+      assert.match(answer, says);
+      assert.ok(!answer.includes(token));
+    }
+    assert.match(textOf(await callTool(agent(dev), "status")), /^Refused: not-linked[\s\S]*\/ops login/);
+  });
+
+  test("Guarantee (agents): Calls are limited for each agent and each person, apart from what the person types.", async () => {
+    const refusals = async (client: string): Promise<readonly (string | undefined)[]> => {
+      const all: (string | undefined)[] = [];
+      for (let n = 0; n < 45; n += 1)
+        all.push(refusalOf(await callTool(agent(eve, { client }), "get_plan", { plan_id: "r-0000000" })));
+      return all;
+    };
+    assert.equal((await refusals("one")).indexOf("busy"), 40);
+    assert.equal((await refusals("another")).indexOf("busy"), 30);
+    assert.match(await tell(town, eve, "whoami"), /security/);
+  });
+
+  test("Guarantee (agents): The audit log names the agent of each proposal, refusal and read.", async () => {
+    assert.equal(refusalOf(await callTool(agent(ana), "status", { target: "shop" })), undefined);
+    assert.match(await tell(town, eve, "audit"), /finn's agent \(Claude Code\)/i);
+    await town.stopBot();
+    const records = await town.records();
+    const named = { client: "test-agent", title: "Claude Code" };
+    for (const code of ["request.created", "request.cancelled", "request.refused"])
+      assert.deepEqual(records.findLast((one) => one.code === code)?.actor?.agent, named, code);
+    assert.ok(records.filter(({ code }) => code === "vote.cast").every(({ actor }) => actor?.agent === undefined));
+    const reads = records.flatMap(({ code, details }) => (code === "read.batch" ? listAt(details, "reads") : []));
+    assert.ok(reads.some((one) => at(one, "verb") === "status" && at(one, "agent") === "test-agent"));
+    assert.deepEqual(town.faults, []);
+  });
+});
