@@ -167,6 +167,10 @@ describe("proposals", () => {
     assert.ok(records.filter(({ code }) => code === "vote.cast").every(({ actor }) => actor?.agent === undefined));
     const reads = records.flatMap(({ code, details }) => (code === "read.batch" ? listAt(details, "reads") : []));
     assert.ok(reads.some((one) => at(one, "verb") === "status" && at(one, "agent") === "test-agent"));
-    assert.deepEqual(town.faults, []);
+    // A jump of the clock ends watches and calls, with a warning each.
+    assert.deepEqual(
+      town.faults.filter((line) => !line.startsWith("warn")),
+      [],
+    );
   });
 });
