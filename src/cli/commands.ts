@@ -101,6 +101,27 @@ export const cliCommands: readonly CliCommand[] = [
     load: async () => (await import("./operator.ts")).operator,
   },
   {
+    name: "login",
+    usage: "countersign login URL [--device] [--scope read] [--client-id ID]",
+    summary: "sign in at a bot, so that your agent can use countersign mcp",
+    help: "Prints an address to open in a browser. --device shows a code for another device instead, for SSH sessions. --scope read\ngives an agent that cannot propose. The bot names the client id unless --client-id does. The tokens are kept under\n~/.config/countersign (XDG_CONFIG_HOME), for you alone. It needs no configuration file. See docs/agent-sign-in.md.",
+    load: async () => (await import("./login.ts")).login,
+  },
+  {
+    name: "logout",
+    usage: "countersign logout [URL]",
+    summary: "revoke and delete the tokens of countersign login",
+    help: "URL is needed only if you are signed in at several bots. The tokens are deleted even when the provider does not answer; it\nthen exits with 1. The link of your Slack account stays: /ops logout ends that.",
+    load: async () => (await import("./logout.ts")).logout,
+  },
+  {
+    name: "mcp",
+    usage: "countersign mcp [URL]",
+    summary: "serve MCP on the standard input and output, for an agent",
+    help: "Passes every call to the bot's /mcp with the token of countersign login, and refreshes that token. URL is needed only if you\nare signed in at several bots. COUNTERSIGN_URL and COUNTERSIGN_TOKEN work in place of a sign-in. It ends when its input closes.",
+    load: async () => (await import("./mcp.ts")).mcp,
+  },
+  {
     name: "doctor",
     usage: "countersign doctor [--config FILE]",
     summary: "check tokens, scopes, clusters, rights, policy, clock and store",

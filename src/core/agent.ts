@@ -1,6 +1,5 @@
 // Agents: programs that read and propose with a person's token. The person is the requester, and the agent never votes.
 import type { AgentOAuth } from "./agent-oauth.ts";
-
 import type { GroupName } from "./ids.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 

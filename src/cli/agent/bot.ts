@@ -1,0 +1,88 @@
+// The bot as a person's own machine sees it: its address, what it says about signing in, and the one way to call it.
+import type { AgentScope } from "../../core/agent.ts";
+import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/agent-oauth.ts";
+import { type Json, numberAt, textAt } from "../../core/json.ts";
+import { addressProblem } from "../../integrations/oidc/address.ts";
+import { WrongWords } from "../words.ts";
+
+/** Something that the person can act on: the message names the cause, and the command to type. */
+export class Trouble extends Error {
+  override readonly name = "Trouble";
+}
+
+/** The bot's origin, from its address with or without `/mcp`. Throws `WrongWords`, which repeats no password or query. */
+export function originOf(typed: string): string {
+  const address = typed.includes("://") ? typed.trim() : `https://${typed.trim()}`;
+  const url = URL.parse(address);
+  const isBare = url?.search === "" && ["", mcpPath].includes(url.pathname.replace(/\/$/, ""));
+  const wrong = addressProblem(address, true) ?? (isBare ? null : `it has more than ${mcpPath} after the host`);
+  if (url !== null && wrong === null) return url.origin;
+  const named = url === null || url.host === "" ? "" : ` at ${url.host}`;
+  throw new WrongWords(`The bot's address${named} can't be used: ${wrong}. Write it like https://ops.example.com`);
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly text: string;
+}
+
+/** Follows no redirect, so a token stays at the address that it is for. Throws `Trouble` when nothing comes. */
+export async function callBot(url: string, request: RequestInit & { readonly signal: AbortSignal }): Promise<Answer> {
+  try {
+    const answer = await fetch(url, { ...request, redirect: "manual" });
+    return { status: answer.status, headers: answer.headers, text: await answer.text() };
+  } catch (error) {
+    const cause = error instanceof Error ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
+    const why = request.signal.aborted ? "timeout" : (cause?.code ?? "no connection");
+    const check = `curl ${new URL(resourceMetadataPath, url).href}`;
+    throw new Trouble(
+      `The bot at ${new URL(url).origin} did not answer (${why}). To check the way to it, type: ${check}`,
+    );
+  }
+}
+
+export function jsonIn(text: string): Json | undefined {
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A server's words must not steer a terminal. */
+export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}]+/gu, " ").slice(0, 500);
+
+export interface SignInOffer {
+  readonly issuer: string;
+  /** "" where the bot names none. */
+  readonly clientId: string;
+  /** 0 for any. */
+  readonly port: number;
+  readonly scopePrefix: string;
+  readonly scopes: Readonly<Record<AgentScope, string>>;
+}
+
+export async function offerOf(origin: string): Promise<SignInOffer> {
+  const address = `${origin}${resourceMetadataPath}${mcpPath}`;
+  const { status, text } = await callBot(address, { signal: AbortSignal.timeout(15_000) });
+  const metadata = status === 200 ? jsonIn(text) : undefined;
+  const [resource, issuer] = [textAt(metadata, "resource"), printable(textAt(metadata, "authorization_servers", 0))];
+  if (resource === "" || issuer === "")
+    throw new Trouble(
+      `${address} answered with HTTP ${status} and no sign-in settings. Check the address. If it is right, the bot's admin must add “agents” to its configuration and let this path through.`,
+    );
+  // RFC 9728, section 3.3: else this server would be handed a token that was made for another one.
+  if (resource !== resourceOf(origin)) {
+    const own = printable(URL.parse(resource)?.origin ?? "another address");
+    throw new Trouble(
+      `The server at ${origin} says that it is ${own}. If that is your bot, type: countersign login ${own}`,
+    );
+  }
+  const said = (...path: readonly string[]): string => printable(textAt(metadata, "countersign_login", ...path));
+  return {
+    ...{ issuer, clientId: said("client_id"), scopePrefix: said("scope_prefix") },
+    port: numberAt(metadata, 0, "countersign_login", "port"),
+    scopes: { read: said("scopes", "read") || "read", propose: said("scopes", "propose") || "propose" },
+  };
+}

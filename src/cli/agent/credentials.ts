@@ -1,0 +1,102 @@
+// The token that `countersign mcp` sends, and the one bot that it may be sent to: from the environment, or from a sign-in.
+import { openNativeClient } from "../../integrations/oidc/native-client.ts";
+import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
+import { WrongWords } from "../words.ts";
+import { originOf, Trouble } from "./bot.ts";
+import { alone, clientOf, keptOf, type Login, loginsFolder, onlyOrigin, readLogin, writeLogin } from "./logins.ts";
+
+export interface Credential {
+  readonly origin: string;
+  readonly token: string;
+  /** A sentence: how the person gets a new token. */
+  readonly anew: string;
+}
+
+/** `current` and `after` reject with `Trouble`. */
+export interface Credentials {
+  current(): Promise<Credential>;
+  /** After the bot refused this one: another, or null where there is none to be had. */
+  after(refused: Credential): Promise<Credential | null>;
+  /** Awaited before the process ends: a refresh that is cut off loses the only good refresh token. */
+  settled(): Promise<unknown>;
+}
+
+/** Throws `WrongWords`. */
+export function credentialsOf(typed: string | undefined, env: NodeJS.ProcessEnv): Credentials {
+  const [named, set] = [typed, env.COUNTERSIGN_URL].map((one) => (one ? originOf(one) : null));
+  const token = env.COUNTERSIGN_TOKEN?.trim() ?? "";
+  const origin = named ?? set ?? null;
+  if (token === "") return signedIn(loginsFolder(env), origin);
+  if (origin === null)
+    throw new WrongWords("COUNTERSIGN_TOKEN is set, but not the bot that it is for. Set COUNTERSIGN_URL.");
+  if (set && set !== origin)
+    throw new WrongWords(
+      `COUNTERSIGN_TOKEN is for ${set}, so it is not sent to ${origin}. Unset it, or name no address.`,
+    );
+  if (!/^[\x21-\x7e]+$/.test(token))
+    throw new WrongWords(
+      "COUNTERSIGN_TOKEN has a space or an unusual character. Set it to the token alone, without “Bearer”.",
+    );
+  const anew = `Put a new token into COUNTERSIGN_TOKEN, or unset it and type: countersign login ${origin}`;
+  return { current: async () => ({ origin, token, anew }), after: async () => null, settled: async () => null };
+}
+
+/** The file is read for each call, so a sign-in or sign-out counts at once; the bot stays the same for the whole process. */
+function signedIn(folder: string, named: string | null): Credentials {
+  let origin = named;
+  let renewing: Promise<Login> | null = null;
+  const renewed = (old: Login): Promise<Login> => {
+    renewing ??= alone(folder, old.origin, () => refreshed(folder, old)).finally(() => {
+      renewing = null;
+    });
+    return renewing;
+  };
+  return {
+    async current() {
+      origin ??= await onlyOrigin(folder, "mcp");
+      const login = await loginAt(folder, origin);
+      const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
+      // Where the refresh fails the old token may still be good: the bot says so, and `after` tells the cause.
+      return credentialOf(isDue ? await renewed(login).catch(() => login) : login);
+    },
+    async after(refused) {
+      const login = await renewed({ ...(await loginAt(folder, refused.origin)), accessToken: refused.token });
+      return login.accessToken === refused.token ? null : credentialOf(login);
+    },
+    settled: async () => renewing?.catch(() => null),
+  };
+}
+
+const again = ({ command }: Login): string => `To sign in again, type: ${command}`;
+const credentialOf = (login: Login): Credential => ({
+  origin: login.origin,
+  token: login.accessToken,
+  anew: again(login),
+});
+
+async function loginAt(folder: string, origin: string | null): Promise<Login> {
+  const login = origin === null ? null : await readLogin(folder, origin);
+  if (login !== null) return login;
+  throw new Trouble(
+    `You are not signed in to Countersign. In a terminal, type: countersign login ${origin ?? "https://YOUR-BOT"}`,
+  );
+}
+
+/** Under the lock. Another process may have refreshed while this one waited. */
+async function refreshed(folder: string, old: Login): Promise<Login> {
+  const login = await loginAt(folder, old.origin);
+  if (login.accessToken !== old.accessToken || login.refreshToken === null) return login;
+  try {
+    const client = await openNativeClient(clientOf(login));
+    const tokens = await client.refresh(login.refreshToken, login.refreshWith);
+    const next = { ...login, ...keptOf(tokens, Date.now()), refreshToken: tokens.refreshToken ?? login.refreshToken };
+    await writeLogin(folder, next);
+    return next;
+  } catch (error) {
+    if (!(error instanceof ProviderFailure)) throw error;
+    const next = error.isRefused ? again(login) : "Try again in a minute.";
+    throw new Trouble(
+      `Your token for ${login.origin} has expired and could not be refreshed. ${error.message} ${next}`,
+    );
+  }
+}

@@ -1,0 +1,113 @@
+// The sign-ins of this user of this machine: a file for each bot, which nobody else can read.
+import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { homedir } from "node:os";
+import { isAbsolute, join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { setTimeout as wait } from "node:timers/promises";
+import { z } from "zod";
+import { writeWhole } from "../../audit/write-whole.ts";
+import type { NativeClientSettings, Tokens } from "../../integrations/oidc/native-client.ts";
+import { jsonIn, Trouble } from "./bot.ts";
+
+const stored = z.object({
+  origin: z.string(),
+  issuer: z.string(),
+  clientId: z.string(),
+  resource: z.string().nullable(),
+  /** What a refresh says beside the token. */
+  refreshWith: z.record(z.string(), z.string()),
+  /** The command that made it, to be typed again when it has ended. */
+  command: z.string(),
+  accessToken: z.string(),
+  refreshToken: z.string().nullable(),
+  refreshAt: z.number().nullable(),
+});
+
+export type Login = Readonly<z.infer<typeof stored>>;
+
+/** A provider over plain http is taken only where the bot is one too: on this machine. */
+export function clientOf(login: Pick<Login, "origin" | "issuer" | "clientId" | "resource">): NativeClientSettings {
+  const { origin, issuer, clientId, resource } = login;
+  return { issuer, clientId, resource, allowsLoopbackHttp: origin.startsWith("http://") };
+}
+
+/** Refreshed shortly before its end, so that it does not expire on the way. */
+export function keptOf({ accessToken, refreshToken, livesMs }: Tokens, now: number) {
+  return {
+    accessToken,
+    refreshToken,
+    refreshAt: livesMs === null ? null : now + Math.max(livesMs / 2, livesMs - 30_000),
+  };
+}
+
+export function loginsFolder({ XDG_CONFIG_HOME: chosen = "", APPDATA, HOME }: NodeJS.ProcessEnv): string {
+  const usual = (process.platform === "win32" && APPDATA) || join(HOME || homedir(), ".config");
+  return join(isAbsolute(chosen) ? chosen : usual, "countersign", "logins");
+}
+
+const nameOf = (origin: string): string => `${encodeURIComponent(origin)}.json`;
+export const loginFile = (folder: string, origin: string): string => join(folder, nameOf(origin));
+
+/** The one bot that this user is signed in at; null for none. Throws `Trouble` for several. */
+export async function onlyOrigin(folder: string, word: string): Promise<string | null> {
+  const names = (await readdir(folder).catch(unlessMissing)) ?? [];
+  const origins = names.flatMap((name) =>
+    /^https?%3A.*\.json$/.test(name) ? [decodeURIComponent(name.slice(0, -5))] : [],
+  );
+  if (origins.length <= 1) return origins[0] ?? null;
+  const commands = origins.sort().map((origin) => `countersign ${word} ${origin}`);
+  throw new Trouble(`You are signed in at several bots. Name one: ${commands.join(", or ")}`);
+}
+
+export async function readLogin(folder: string, origin: string): Promise<Login | null> {
+  const file = loginFile(folder, origin);
+  const text = await readFile(file, "utf8").catch(unlessMissing);
+  if (text === null) return null;
+  const { data } = stored.safeParse(jsonIn(text));
+  // A file that was copied or renamed holds another bot's token.
+  if (data?.origin === origin) return data;
+  throw new Trouble(`${file} holds no sign-in for ${origin}. Type: countersign login ${origin}`);
+}
+
+export const writeLogin = (folder: string, login: Login): Promise<void> =>
+  writeWhole(folder, { name: nameOf(login.origin), text: `${JSON.stringify(login, null, 2)}\n`, mode: 0o600 });
+
+export const removeLogin = (folder: string, origin: string): Promise<void> =>
+  rm(loginFile(folder, origin), { force: true });
+
+function unlessMissing(error: NodeJS.ErrnoException): null {
+  if (error.code === "ENOENT") return null;
+  throw new Trouble(`${error.path} can't be read (${error.code}). Check its owner and mode.`);
+}
+
+/** Longer than the calls of whoever holds the lock can take. */
+const lockWithinMs = 50_000;
+
+/**
+ * Alone among all processes, for whatever changes a sign-in: a refresh token that is used twice ends it. SQLite is here for its
+ * file lock, which the system frees when a process dies; a lock file of our own would have to guess that.
+ */
+export async function alone<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const lock = new DatabaseSync(join(folder, `.${nameOf(origin)}.lock`));
+  try {
+    for (const since = performance.now(); !isTaken(lock); await wait(10 + Math.random() * 30)) {
+      if (performance.now() - since > lockWithinMs)
+        throw new Trouble(`Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`);
+    }
+    return await work();
+  } finally {
+    lock.close();
+  }
+}
+
+function isTaken(lock: DatabaseSync): boolean {
+  try {
+    lock.exec("begin immediate");
+    return true;
+  } catch (error) {
+    const sqliteBusy = 5;
+    if (error instanceof Error && "errcode" in error && error.errcode === sqliteBusy) return false;
+    throw error;
+  }
+}

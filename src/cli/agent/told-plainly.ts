@@ -1,0 +1,15 @@
+// The usual hint after a fault is `countersign doctor`, which needs the bot's configuration: a person's own machine has none.
+import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
+import type { CliRun } from "../commands.ts";
+import { problem } from "../output.ts";
+import { WrongWords } from "../words.ts";
+
+export function toldPlainly(run: CliRun): CliRun {
+  return (argv, env) =>
+    run(argv, env).catch((error: NodeJS.ErrnoException) => {
+      if (error instanceof WrongWords || error.code?.startsWith("ERR_PARSE_ARGS") === true) throw error;
+      const hint = "Try again. If it happens again, send this message to the bot's admin.";
+      process.stderr.write(error instanceof ProviderFailure ? problem(error.message, hint) : `${error.message}\n`);
+      return 1;
+    });
+}

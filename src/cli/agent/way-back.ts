@@ -1,0 +1,47 @@
+// Where the browser comes back to after the sign-in: a port of this machine, open for one answer (RFC 8252, section 7.3).
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Trouble } from "./bot.ts";
+
+const withinMinutes = 10;
+
+export interface WayBack {
+  readonly redirectUri: string;
+  /** The address that the browser came back to. A call without this `state` is somebody else's, and ends nothing. */
+  answer(state: string): Promise<URL>;
+  close(): void;
+}
+
+/** Port 0 takes a free one. Throws `Trouble`. */
+export async function openWayBack(port: number): Promise<WayBack> {
+  const server = createServer().listen(port, "127.0.0.1");
+  await once(server, "listening").catch(({ code }: NodeJS.ErrnoException) => {
+    throw new Trouble(
+      `The sign-in needs port ${port} of 127.0.0.1, which is not free (${code}). Free it, or add --device.`,
+    );
+  });
+  const redirectUri = `http://127.0.0.1:${(server.address() as AddressInfo).port}/callback`;
+  const { promise, resolve, reject } = Promise.withResolvers<URL>();
+  const late = `No browser came back within ${withinMinutes} minutes. If it runs on another machine, add --device.`;
+  let timer: NodeJS.Timeout | undefined;
+  return {
+    redirectUri,
+    answer(state) {
+      timer = setTimeout(() => reject(new Trouble(late)), withinMinutes * 60_000);
+      server.on("request", (request, response) => {
+        const url = URL.parse(request.url ?? "", redirectUri);
+        const isOurs = url?.href.startsWith(`${redirectUri}?`) === true && url.searchParams.get("state") === state;
+        const headers = { "content-type": "text/plain", "cache-control": "no-store", connection: "close" };
+        response.writeHead(isOurs ? 200 : 400, headers);
+        if (isOurs) response.end("You can close this page. The terminal shows the result.\n", () => resolve(url));
+        else response.end("This is not the sign-in that countersign login waits for.\n");
+      });
+      return promise;
+    },
+    close() {
+      clearTimeout(timer);
+      server.close().closeAllConnections();
+    },
+  };
+}

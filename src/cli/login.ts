@@ -1,0 +1,101 @@
+// `countersign login`: a token from the company's provider for `countersign mcp`. It needs no configuration of the bot.
+import { parseArgs } from "node:util";
+import { type AgentScope, agentScopes } from "../core/agent.ts";
+import { resourceOf } from "../core/agent-oauth.ts";
+import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
+import { offerOf, originOf, printable, type SignInOffer, Trouble } from "./agent/bot.ts";
+import { post, troubleOf } from "./agent/exchange.ts";
+import { alone, clientOf, keptOf, loginFile, loginsFolder, writeLogin } from "./agent/logins.ts";
+import { toldPlainly } from "./agent/told-plainly.ts";
+import { openWayBack } from "./agent/way-back.ts";
+import type { CliRun } from "./commands.ts";
+import { WrongWords } from "./words.ts";
+
+const say = (text: string): void => void process.stdout.write(`${text}\n`);
+
+export const login: CliRun = toldPlainly(async (argv, env) => {
+  const wish = wishIn(argv, env);
+  const { origin, command } = wish;
+  const offer = await offerOf(origin);
+  const clientId = wish.clientId ?? offer.clientId;
+  if (clientId === "")
+    throw new Trouble(
+      `The bot names no client to sign in with. Ask its admin to set agents.oauth.loginClientId, or type: ${command} --client-id ID`,
+    );
+  // Entra ID finds the API by the scopes' prefix, and refuses a `resource` that is not that prefix (AADSTS9010010).
+  const isPrefixed = offer.scopePrefix !== "";
+  const resource = isPrefixed && offer.scopePrefix !== `${resourceOf(origin)}/` ? null : resourceOf(origin);
+  const about = { origin, issuer: offer.issuer, clientId, resource };
+  const client = await openNativeClient(clientOf(about));
+  const offline = client.scopes?.includes("offline_access") === true ? ["offline_access"] : [];
+  const scope = [...wish.scopes.map((one) => offer.scopes[one]), ...offline].join(" ");
+  // OpenID Connect Core 1.0, section 11, wants the prompt for a refresh token; at Entra ID it would ask for an admin.
+  const asked = { scope, ...(offline.length > 0 && !isPrefixed && { prompt: "consent" }) };
+  const tokens = wish.isDevice ? await byDevice(client, scope) : await byBrowser(client, asked, offer.port);
+  const kept = { ...about, command, refreshWith: isPrefixed ? { scope } : {}, ...keptOf(tokens, Date.now()) };
+  const may = mayOf(tokens, offer, wish.scopes);
+  await tryOut(origin, tokens.accessToken);
+  const folder = loginsFolder(env);
+  await alone(folder, origin, () => writeLogin(folder, kept));
+  say(`You are signed in at ${origin}. Your agent may ${may.join(" and ")}.`);
+  if (tokens.refreshToken === null) say("The provider gave no refresh token: sign in again when this token expires.");
+  say(`The token is in ${loginFile(folder, origin)}\nLet your agent start: countersign mcp ${origin}`);
+  return 0;
+});
+
+function wishIn(argv: readonly string[], env: NodeJS.ProcessEnv) {
+  const options = { device: { type: "boolean" }, scope: { type: "string" }, "client-id": { type: "string" } } as const;
+  const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true, strict: true });
+  const [address = env.COUNTERSIGN_URL, ...others] = positionals;
+  if (!address || others.length > 0) throw new WrongWords("Name the bot: countersign login https://ops.example.com");
+  const { device: isDevice = false, scope = "propose", "client-id": clientId } = values;
+  if (scope !== "read" && scope !== "propose")
+    throw new WrongWords(`--scope is read or propose, not “${scope}”. With propose an agent may also read.`);
+  const origin = originOf(address);
+  const flags = [isDevice && "--device", scope === "read" && "--scope read", clientId && `--client-id ${clientId}`];
+  const command = ["countersign login", origin, ...flags].filter(Boolean).join(" ");
+  return { origin, isDevice, clientId, command, scopes: scope === "read" ? (["read"] as const) : agentScopes };
+}
+
+async function byBrowser(client: NativeClient, asked: Readonly<Record<string, string>>, port: number): Promise<Tokens> {
+  const way = await openWayBack(port);
+  try {
+    const { address, state, finish } = await client.byBrowser({ ...asked, redirect_uri: way.redirectUri });
+    const answer = way.answer(state);
+    say(`To sign in, open this address in a browser on this machine:\n\n  ${address.href}\n`);
+    return await finish(await answer);
+  } finally {
+    way.close();
+  }
+}
+
+async function byDevice(client: NativeClient, scope: string): Promise<Tokens> {
+  const { address, code, finish } = await client.byDevice({ scope });
+  say(`To sign in, open this address on any device:\n\n  ${address.href}\n\nThe code is ${printable(code)}\n`);
+  return finish();
+}
+
+/** Some providers give all that the person ever agreed to, which would make a read-only agent one that proposes. */
+function mayOf({ scopes: given }: Tokens, offer: SignInOffer, asked: readonly AgentScope[]): readonly AgentScope[] {
+  if (given === null) return asked;
+  const names = (scope: AgentScope) => [offer.scopes[scope], offer.scopes[scope].slice(offer.scopePrefix.length)];
+  const may = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));
+  if (may.length === 0)
+    throw new Trouble(`The provider did not grant the scope ${offer.scopes.read}. Ask its admin to allow it for you.`);
+  if (may.every((scope) => asked.includes(scope))) return may;
+  throw new Trouble(
+    `You asked to read only, but the provider also granted ${offer.scopes.propose}, so the token was not kept. Use --client-id with a client that may only read.`,
+  );
+}
+
+/** A token that the bot will never take is told of now, while the person is looking. */
+async function tryOut(origin: string, token: string): Promise<void> {
+  const credential = { origin, token, anew: "The token was not kept. Send this message to the bot's admin." };
+  const ping = {
+    message: { jsonrpc: "2.0", id: 1, method: "ping" },
+    handshake: {},
+    signal: AbortSignal.timeout(15_000),
+  };
+  const answer = await post(credential, ping).catch(() => null);
+  if (answer?.status === 401 || answer?.status === 403) throw troubleOf(answer, credential);
+}

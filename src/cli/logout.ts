@@ -1,0 +1,48 @@
+// `countersign logout`: revokes the tokens of a sign-in at the provider, and deletes them here.
+import { parseArgs } from "node:util";
+import { openNativeClient } from "../integrations/oidc/native-client.ts";
+import { ProviderFailure } from "../integrations/oidc/native-errors.ts";
+import { originOf, Trouble } from "./agent/bot.ts";
+import { alone, clientOf, type Login, loginsFolder, onlyOrigin, readLogin, removeLogin } from "./agent/logins.ts";
+import { toldPlainly } from "./agent/told-plainly.ts";
+import type { CliRun } from "./commands.ts";
+import { WrongWords } from "./words.ts";
+
+const atProvider = "To end the sign-in there, remove this client's access on your account's page at the provider.";
+
+export const logout: CliRun = toldPlainly(async (argv, env) => {
+  const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });
+  if (positionals.length > 1) throw new WrongWords("Name one bot at most.");
+  const address = positionals[0] ?? env.COUNTERSIGN_URL;
+  const folder = loginsFolder(env);
+  const origin = address ? originOf(address) : await onlyOrigin(folder, "logout");
+  const says = origin === null ? "You are not signed in." : await alone(folder, origin, () => ended(folder, origin));
+  const still = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";
+  process.stdout.write(`${says}\n${still}`);
+  return 0;
+});
+
+/** The file goes whatever the provider says: who signs out wants no token left on this machine. */
+async function ended(folder: string, origin: string): Promise<string> {
+  try {
+    const login = await readLogin(folder, origin);
+    if (login === null) return `You are not signed in at ${origin}.`;
+    const deleted = `You are signed out of ${origin}.`;
+    return (await revoked(login)) ? deleted : `${deleted} The provider offers no way to revoke tokens. ${atProvider}`;
+  } catch (error) {
+    if (!(error instanceof ProviderFailure || error instanceof Trouble)) throw error;
+    const why = error instanceof Trouble ? "Their file could not be read." : error.message;
+    throw new Trouble(`The tokens for ${origin} are deleted here, but were not revoked. ${why} ${atProvider}`);
+  } finally {
+    await removeLogin(folder, origin);
+  }
+}
+
+async function revoked(login: Login): Promise<boolean> {
+  const client = await openNativeClient(clientOf(login));
+  if (login.refreshToken === null) return client.revoke(login.accessToken, "access_token");
+  const isRevoked = await client.revoke(login.refreshToken, "refresh_token");
+  // RFC 7009, section 2: a provider need not be able to revoke access tokens.
+  await client.revoke(login.accessToken, "access_token").catch(() => false);
+  return isRevoked;
+}

@@ -1,0 +1,108 @@
+// A program on a person's own machine as a public OAuth client (RFC 8252): it gets tokens, refreshes and revokes them.
+import * as sdk from "openid-client";
+import { addressProblem } from "./address.ts";
+import { CallError, callerOf } from "./call.ts";
+import { explained } from "./native-errors.ts";
+import { settingsOf } from "./settings.ts";
+
+export interface NativeClientSettings {
+  readonly issuer: string;
+  readonly clientId: string;
+  /** RFC 8707; null for a provider that refuses the parameter. */
+  readonly resource: string | null;
+  readonly allowsLoopbackHttp: boolean;
+}
+
+export interface Tokens {
+  readonly accessToken: string;
+  readonly refreshToken: string | null;
+  /** Null where the provider does not say. */
+  readonly livesMs: number | null;
+  /** Null: those that were asked for (RFC 6749, section 5.1). */
+  readonly scopes: readonly string[] | null;
+}
+
+type Asked = Readonly<Record<string, string>>;
+
+/** Every call rejects with `ProviderFailure`. */
+export interface NativeClient {
+  /** `scopes_supported`; null where the provider is silent. */
+  readonly scopes: readonly string[] | null;
+  /** Authorization code with PKCE. The person opens `address`; `finish` takes where the browser came back to. */
+  byBrowser(asked: Asked): Promise<{ address: URL; state: string; finish(cameBackTo: URL): Promise<Tokens> }>;
+  /** RFC 8628. `finish` asks until the person has answered or the code has expired. */
+  byDevice(asked: Asked): Promise<{ address: URL; code: string; finish(): Promise<Tokens> }>;
+  refresh(refreshToken: string, asked: Asked): Promise<Tokens>;
+  /** RFC 7009. False: the provider has no address for it. */
+  revoke(token: string, kind: "refresh_token" | "access_token"): Promise<boolean>;
+}
+
+/** People's networks are slower than a server's. */
+const callMs = 15_000;
+
+export async function openNativeClient(given: NativeClientSettings): Promise<NativeClient> {
+  const { issuer, allowsLoopbackHttp } = given;
+  const told = <T>(work: () => Promise<T>): Promise<T> => explained(issuer, work);
+  const configuration = await told(() => discovered(given));
+  const server = configuration.serverMetadata();
+  const target = given.resource === null ? {} : { resource: given.resource };
+  const toOpen = (address: string): URL => {
+    const wrong = addressProblem(address, allowsLoopbackHttp);
+    if (wrong !== null) throw new CallError(`named a page that is not safe to open: ${wrong}`);
+    return new URL(address);
+  };
+  return {
+    scopes: Array.isArray(server.scopes_supported) ? server.scopes_supported : null,
+    byBrowser: (asked) =>
+      told(async () => {
+        const [state, pkceCodeVerifier] = [sdk.randomState(), sdk.randomPKCECodeVerifier()];
+        const code_challenge = await sdk.calculatePKCECodeChallenge(pkceCodeVerifier);
+        const all = { ...asked, ...target, state, code_challenge, code_challenge_method: "S256" };
+        const checks = { pkceCodeVerifier, expectedState: state };
+        const finish = (back: URL) =>
+          told(() => sdk.authorizationCodeGrant(configuration, back, checks, target).then(tokensOf));
+        return { address: toOpen(sdk.buildAuthorizationUrl(configuration, all).href), state, finish };
+      }),
+    byDevice: (asked) =>
+      told(async () => {
+        if (server.device_authorization_endpoint === undefined) throw new CallError("does not offer the device flow");
+        const begun = await sdk.initiateDeviceAuthorization(configuration, { ...asked, ...target });
+        const finish = () => told(() => sdk.pollDeviceAuthorizationGrant(configuration, begun, target).then(tokensOf));
+        return {
+          address: toOpen(begun.verification_uri_complete ?? begun.verification_uri),
+          code: begun.user_code,
+          finish,
+        };
+      }),
+    refresh: (token, asked) =>
+      told(() => sdk.refreshTokenGrant(configuration, token, { ...asked, ...target }).then(tokensOf)),
+    revoke: async (token, kind) => {
+      if (server.revocation_endpoint === undefined) return false;
+      await told(() => sdk.tokenRevocation(configuration, token, { token_type_hint: kind }));
+      return true;
+    },
+  };
+}
+
+async function discovered({ issuer, clientId, allowsLoopbackHttp }: NativeClientSettings): Promise<sdk.Configuration> {
+  const wrong = addressProblem(issuer, allowsLoopbackHttp);
+  if (wrong !== null) throw new CallError(`is not called: ${wrong}`);
+  const configuration = await sdk.discovery(new URL(issuer), clientId, undefined, sdk.None(), {
+    timeout: callMs / 1000,
+    [sdk.customFetch]: callerOf(settingsOf({ issuer, title: issuer, clientId, allowsLoopbackHttp, callMs })),
+    execute: allowsLoopbackHttp ? [sdk.allowInsecureRequests] : [],
+  });
+  if (configuration.serverMetadata().issuer !== issuer)
+    throw new CallError("has a discovery document of another issuer");
+  return configuration;
+}
+
+function tokensOf(answer: sdk.TokenEndpointResponse): Tokens {
+  if (answer.token_type !== "bearer") throw new CallError("sent an access token of another type than Bearer");
+  return {
+    accessToken: answer.access_token,
+    refreshToken: answer.refresh_token ?? null,
+    livesMs: answer.expires_in === undefined ? null : answer.expires_in * 1000,
+    scopes: answer.scope?.split(" ") ?? null,
+  };
+}
