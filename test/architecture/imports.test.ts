@@ -127,6 +127,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
     "test",
   ],
   "@secretlint/": ["src/integrations/secretlint", "test"],
+  "@modelcontextprotocol/": ["src/server/mcp", "src/cli/mcp.ts", "src/cli/agent", "demo", "bench", "test"],
   zod: ["src/server/mcp"],
   "prom-client": ["src/metrics"],
   "@opentelemetry/": ["src/tracing"],

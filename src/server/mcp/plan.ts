@@ -3,6 +3,7 @@ import type { CallToolResult } from "@modelcontextprotocol/server";
 import { z } from "zod";
 import type { PlanView } from "../../core/ports/agents.ts";
 import { type RequestState, requestStates } from "../../core/request.ts";
+import { redact } from "../../core/secrets.ts";
 import { block, dataLines, dataNotice, seen } from "./data.ts";
 import { type PagePlace, packed, pageNotice, pieces } from "./pages.ts";
 
@@ -62,9 +63,9 @@ const meanings: Readonly<Record<RequestState, string>> = {
 /** A page holds it twice, as text and as structure, with the title and our sentences: together they stay below `pageBytes`. */
 const entriesBytes = 3_000;
 
-/** A sentence that is no sentence any more is cut; the card has all of it. */
+/** Redacted before it is cut, since half a secret is not recognised. The card has all of it. */
 function short(text: string, bytes = 800): string {
-  const [first = "", ...rest] = pieces(seen(text), bytes);
+  const [first = "", ...rest] = pieces(seen(redact(text)), bytes);
   return rest.length === 0 ? first : `${first}… (cut)`;
 }
 
@@ -81,7 +82,7 @@ export function planPages(plan: PlanView): readonly PlanPage[] {
     ...plan.steps.map(({ object, state, says }) => ({
       steps: [{ object: short(object), state: short(state), says: short(says) }],
     })),
-    ...seen(plan.diff)
+    ...seen(redact(plan.diff))
       .split(/(?<=\n)/)
       .flatMap((line) => pieces(line, entriesBytes / 2).map((diff) => ({ diff }))),
   ];

@@ -3,13 +3,14 @@ import {
   type CallToolResult,
   createMcpHandler,
   McpServer,
+  PROTOCOL_VERSION_META_KEY,
   ProtocolError,
   ProtocolErrorCode,
   type ServerContext,
   type Tool,
 } from "@modelcontextprotocol/server";
 import { declaresTasksExtension } from "@modelcontextprotocol/server/ext/tasks";
-import type { Json } from "../../core/json.ts";
+import { at, type Json, textAt } from "../../core/json.ts";
 import type { AgentCall, AgentDesk } from "../../core/ports/agents.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -55,6 +56,12 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
   // The SDK's words repeat what the client sent, so they stay out of the log.
   const onerror = ({ name }: Error): void => log.debug("an MCP request was rejected", { kind: name });
   return ({ request, body, call, signal }) => {
+    // Only 2026-07-28 has this method. Over stdio no header says so, and a request without its `_meta` would get "not found".
+    if (
+      textAt(body, "method") === "server/discover" &&
+      at(body, "params", "_meta", PROTOCOL_VERSION_META_KEY) === undefined
+    )
+      request.headers.set("mcp-protocol-version", "2026-07-28");
     const handler = createMcpHandler(() => serverFor(offered, { desk, call, kept, newId, signal }), { onerror });
     return handler.fetch(request, { parsedBody: body });
   };

@@ -1,11 +1,14 @@
-// An answer or a refusal as lines of marked data, without any surface's markup.
+// An answer or a refusal as lines of marked data. Each text is redacted as on its way to Slack.
+import { mapMessage } from "../../core/map-message.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../core/message.ts";
 import { plainText } from "../../core/plain-text.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import { redact } from "../../core/secrets.ts";
 import { visible } from "../../core/visible.ts";
 import { dataLines, suggestedLine } from "./data.ts";
 
-export function messageLines({ summary, parts, attachments }: Message): readonly string[] {
+export function messageLines(answer: Message): readonly string[] {
+  const { summary, parts, attachments } = mapMessage(answer, redact);
   return [
     ...(parts.length === 0 ? dataLines(summary) : parts.flatMap(partLines)),
     ...attachments.flatMap(({ name, title, text }) => dataLines(`\n${title} (${name}):\n${text}`)),
@@ -14,9 +17,9 @@ export function messageLines({ summary, parts, attachments }: Message): readonly
 
 export function refusalLines({ message, hint, choices = [] }: Refusal): readonly string[] {
   return [
-    ...dataLines(message),
-    ...(hint === "" ? [] : dataLines(hint)),
-    ...choices.map(({ label, command }) => suggestedLine(label, command)),
+    ...dataLines(redact(message)),
+    ...(hint === "" ? [] : dataLines(redact(hint))),
+    ...choices.map(({ label, command }) => suggestedLine(redact(label), redact(command))),
   ];
 }
 

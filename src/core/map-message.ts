@@ -1,6 +1,6 @@
 // Every piece of text in a message through one function: how the gate and the visible escapes reach all of it.
-import type { Message, Part, Piece, Span, Text } from "../../core/message.ts";
-import type { Picture } from "../../core/picture.ts";
+import type { Message, Part, Piece, Span, Text } from "./message.ts";
+import type { Picture } from "./picture.ts";
 
 export type TextMap = (text: string) => string;
 
