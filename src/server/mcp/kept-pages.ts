@@ -34,9 +34,10 @@ export function keptPages({ clock, newId }: { readonly clock: Clock; readonly ne
   const kept = new Map<string, Kept>();
   const dropOldest = (room: number, counts: (one: Kept) => boolean): void => {
     let used = 0;
-    for (const [id, one] of [...kept].reverse()) {
+    for (const [age, [id, one]] of [...kept].reverse().entries()) {
       used += counts(one) ? one.bytes : 0;
-      if (one.until <= clock.now() || (counts(one) && used > room)) kept.delete(id);
+      // The newest stays, or its cursor would never work.
+      if (one.until <= clock.now() || (counts(one) && used > room && age > 0)) kept.delete(id);
     }
   };
   return {
