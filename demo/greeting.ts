@@ -49,3 +49,10 @@ export const signInGreeting: PageState["greeting"] = [
     why: "Everything that ends by itself, and when. The same stands on the Home of the app, beside what waits for you.",
   },
 ];
+
+export const agentGreeting = (mcpUrl: string): PageState["greeting"][number] => ({
+  as: "U0ANA0001",
+  where: "#general",
+  text: "/ops whoami",
+  why: `Once Ana has signed in, her agent can read and propose. Give Claude Code or VS Code the MCP address ${mcpUrl}`,
+});

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { resourceOf } from "../src/core/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
 import { loadConfigured, startConfigured } from "./bot.ts";
@@ -17,7 +18,7 @@ import { galleryPercent, seedStorefront } from "./cluster/seed/storefront.ts";
 import { type DemoCluster, keepConfig } from "./config.ts";
 import { appRights } from "./gitops/seed.ts";
 import { plantApps, startControllers } from "./gitops/start.ts";
-import { demoGreeting, signInGreeting } from "./greeting.ts";
+import { agentGreeting, demoGreeting, signInGreeting } from "./greeting.ts";
 import { dataProgram } from "./quality/programs.ts";
 import { seedQuality } from "./quality/seed.ts";
 import { startDemoReaper } from "./reaper.ts";
@@ -102,10 +103,13 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       closing.push((await startControllers(plantApps(sample, directory), 1_500, failed)).stop);
       for (const object of onApps) sample.objects.put(object);
     }
+    const { agents, identity: signsIn } = configured.config;
+    const mcpUrl = agents === null || signsIn === null ? null : resourceOf(signsIn.baseUrl);
+    const further = [...(signIn === null ? [] : signInGreeting), ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)])];
     const slack = await startLocalSlack({
       port: options.port,
       dataFile: join(directory, "slack.json"),
-      greeting: signIn === null ? demoGreeting : [...demoGreeting, ...signInGreeting],
+      greeting: [...demoGreeting, ...further],
       completions: configured.completions,
       ...(signIn === null ? {} : { signIn: signIn.slack }),
     });
@@ -128,6 +132,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       kept,
       isSample: sample !== null,
       canSignIn: signIn !== null,
+      mcpUrl,
     });
     return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, stop };
   } catch (error) {

@@ -6,9 +6,11 @@ export interface Welcomed {
   readonly kept: { readonly file: string; readonly replaced: string | null };
   readonly isSample: boolean;
   readonly canSignIn: boolean;
+  /** Null where the configuration has no agents. */
+  readonly mcpUrl: string | null;
 }
 
-export function welcomeText({ pageUrl, kept, isSample, canSignIn }: Welcomed): string {
+export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl }: Welcomed): string {
   const [first, second] = demoGreeting;
   const [login, remove, grant] = signInGreeting;
   const steps = isSample
@@ -28,6 +30,12 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn }: Welcomed): s
      ${grant?.text}
 `
     : "";
+  const agent =
+    mcpUrl === null
+      ? ""
+      : `  7. After step 4, connect your own agent and sign in as Ana. It reads and proposes; people approve:
+     claude mcp add --transport http countersign ${mcpUrl}
+`;
   const replaced =
     kept.replaced === null
       ? ""
@@ -36,7 +44,7 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn }: Welcomed): s
 Countersign is running, with a local Slack${isSample ? " and a sample cluster" : ""}. No account is needed.
 
   Open    ${pageUrl}
-${steps}${signIn}
+${steps}${signIn}${agent}
   The policy is in ${kept.file}: change it and start again.${replaced}
   Ctrl-C stops it; the next start goes on where this one ended, --fresh starts over.
 

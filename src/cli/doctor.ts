@@ -19,6 +19,7 @@ import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { checkAccepted } from "./doctor/accepted.ts";
 import { checkAccounts } from "./doctor/accounts.ts";
+import { checkAgentTokens } from "./doctor/agent-tokens.ts";
 import { checkArchive } from "./doctor/archive.ts";
 import { checkChanges } from "./doctor/changes.ts";
 import { checkChannels } from "./doctor/channels.ts";
@@ -108,6 +109,7 @@ const checks: readonly (readonly [string, Check])[] = [
   ["channels", checkChannels],
   ["groups", checkGroups],
   ["sign-in", checkIdentity],
+  ["agents' tokens", checkAgentTokens],
   ["outside systems", checkSystems],
   ["alert webhook", checkWebhook],
   ["clusters", checkClusters],

@@ -4,8 +4,9 @@ import { type AgentScope, agentScopes } from "../core/agent.ts";
 import { resourceOf } from "../core/agent-oauth.ts";
 import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
 import { offerOf, originOf, printable, type SignInOffer, Trouble } from "./agent/bot.ts";
-import { post, troubleOf } from "./agent/exchange.ts";
+import { post } from "./agent/exchange.ts";
 import { alone, clientOf, keptOf, loginFile, loginsFolder, writeLogin } from "./agent/logins.ts";
+import { troubleOf } from "./agent/refused.ts";
 import { toldPlainly } from "./agent/told-plainly.ts";
 import { openWayBack } from "./agent/way-back.ts";
 import type { CliRun } from "./commands.ts";
@@ -91,11 +92,8 @@ function mayOf({ scopes: given }: Tokens, offer: SignInOffer, asked: readonly Ag
 /** A token that the bot will never take is told of now, while the person is looking. */
 async function tryOut(origin: string, token: string): Promise<void> {
   const credential = { origin, token, anew: "The token was not kept. Send this message to the bot's admin." };
-  const ping = {
-    message: { jsonrpc: "2.0", id: 1, method: "ping" },
-    handshake: {},
-    signal: AbortSignal.timeout(15_000),
-  };
+  const message = { jsonrpc: "2.0", id: 1, method: "ping" };
+  const ping = { message, handshake: {}, signal: AbortSignal.timeout(15_000), heard: () => undefined };
   const answer = await post(credential, ping).catch(() => null);
   if (answer?.status === 401 || answer?.status === 403) throw troubleOf(answer, credential);
 }

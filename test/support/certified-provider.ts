@@ -1,10 +1,11 @@
 // npm oidc-provider, a certified OpenID Provider, over TLS with an authority of our own; it signs people in without pages.
 import { generateKeyPairSync } from "node:crypto";
-import type { IncomingMessage, ServerResponse } from "node:http";
+import { createServer as createPlainServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import { Provider } from "oidc-provider";
 import { createMemoryAdapter } from "oidc-provider/lib/adapters/memory_adapter.js";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
+import { type CertifiedApi, withApi } from "./certified-api.ts";
 
 export interface CertifiedPerson {
   readonly subject: string;
@@ -20,6 +21,8 @@ export interface CertifiedOptions {
   /** Off: groups and profile are at the userinfo endpoint only, as OpenID Connect Core 1.0, section 5.4, has it. */
   readonly claimsInIdToken: boolean;
   readonly person: CertifiedPerson;
+  /** With it the provider also serves agents, over plain http: neither the bot's settings nor the command line take a `ca`. */
+  readonly api?: CertifiedApi;
 }
 
 export interface CertifiedProvider {
@@ -43,11 +46,18 @@ export async function startCertifiedProvider(options: CertifiedOptions): Promise
   const { certificatePem: cert, keyPem: key } = issue(authority, leaf, validity);
   let declines = false;
   let handle: (request: IncomingMessage, response: ServerResponse) => void = () => undefined;
-  const server = createServer({ cert, key }, (request, response) => handle(request, response));
+  const { api } = options;
+  const server = api === undefined ? createServer({ cert, key }) : createPlainServer();
+  server.on("request", (request, response) => handle(request, response));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const address = server.address();
-  const issuer = `https://localhost:${typeof address === "object" && address !== null ? address.port : 0}`;
-  const provider = new Provider(issuer, configurationOf(options));
+  const issuer = `${api === undefined ? "https://localhost" : "http://127.0.0.1"}:${typeof address === "object" && address !== null ? address.port : 0}`;
+  const provider = new Provider(issuer, api ? withApi(configurationOf(options), api) : configurationOf(options));
+  // RFC 8628, section 3.2: without it a client waits five seconds before it first asks.
+  provider.use(async (context, next) => {
+    await next();
+    if (context.path === "/device/auth") Object.assign(context.body ?? {}, { interval: 0.05 });
+  });
   const callback = provider.callback();
   handle = (request, response) => {
     const answer = request.url?.startsWith("/interaction/") === true ? interact : callback;
@@ -65,6 +75,7 @@ export async function startCertifiedProvider(options: CertifiedOptions): Promise
     }
     const grant = new provider.Grant({ accountId: session?.accountId ?? "", clientId: String(params.client_id) });
     grant.addOIDCScope(String(params.scope));
+    if (api !== undefined) grant.addResourceScope(api.resource, String(params.scope));
     await finish({ consent: { grantId: await grant.save() } });
   }
 
@@ -82,7 +93,7 @@ export async function startCertifiedProvider(options: CertifiedOptions): Promise
   };
 }
 
-function configurationOf({ person, algorithm, clientSecret, redirectUris, claimsInIdToken }: CertifiedOptions): object {
+function configurationOf({ person, algorithm, clientSecret, redirectUris, claimsInIdToken }: CertifiedOptions) {
   const client = {
     client_id: "countersign",
     redirect_uris: [...redirectUris],

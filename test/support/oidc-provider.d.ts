@@ -11,6 +11,7 @@ declare module "oidc-provider" {
 
   export interface Grant {
     addOIDCScope(scope: string): void;
+    addResourceScope(resource: string, scope: string): void;
     save(): Promise<string>;
   }
 
@@ -21,6 +22,7 @@ declare module "oidc-provider" {
       readonly clientId: string;
     }) => Grant;
     callback(): (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+    use(step: (context: { readonly path: string; readonly body?: object }, next: () => Promise<void>) => unknown): void;
     interactionDetails(request: IncomingMessage, response: ServerResponse): Promise<Interaction>;
     interactionFinished(request: IncomingMessage, response: ServerResponse, result: object): Promise<void>;
     on(event: string, listener: (...facts: readonly unknown[]) => void): void;

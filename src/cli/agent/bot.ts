@@ -28,10 +28,14 @@ export interface Answer {
 }
 
 /** Follows no redirect, so a token stays at the address that it is for. Throws `Trouble` when nothing comes. */
-export async function callBot(url: string, request: RequestInit & { readonly signal: AbortSignal }): Promise<Answer> {
+export async function callBot(
+  url: string,
+  request: RequestInit & { readonly signal: AbortSignal },
+  read: (answer: Response) => Promise<string> = (answer) => answer.text(),
+): Promise<Answer> {
   try {
     const answer = await fetch(url, { ...request, redirect: "manual" });
-    return { status: answer.status, headers: answer.headers, text: await answer.text() };
+    return { status: answer.status, headers: answer.headers, text: await read(answer) };
   } catch (error) {
     const cause = error instanceof Error ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
     const why = request.signal.aborted ? "timeout" : (cause?.code ?? "no connection");

@@ -1,7 +1,7 @@
 // One JSON-RPC message to the bot's `/mcp` and what comes back, by MCP's Streamable HTTP binding.
 import { resourceOf } from "../../core/agent-oauth.ts";
 import { at, isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
-import { type Answer, callBot, jsonIn, printable, Trouble } from "./bot.ts";
+import { type Answer, callBot, jsonIn } from "./bot.ts";
 import type { Credential } from "./credentials.ts";
 
 /** What a client of 2025 says once, in `initialize`; the bot keeps no session, so each call repeats it. */
@@ -39,7 +39,7 @@ function headerValue(text: string): string {
   return isPlain ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`;
 }
 
-/** `get_plan` waits for 30 seconds, and a proposal for its dry runs. */
+/** `get_plan` waits for 30 seconds, and a proposal for its dry runs. A subscription lasts until it is cancelled. */
 const answerWithinMs = 120_000;
 
 export interface Sent {
@@ -47,49 +47,44 @@ export interface Sent {
   readonly handshake: Handshake;
   /** Closes the connection, which is how a call is cancelled over HTTP. */
   readonly signal: AbortSignal;
+  /** Each JSON-RPC message of the answer, as it comes; none of a 401. */
+  readonly heard: (message: JsonObject) => void;
 }
 
-export function post({ origin, token }: Credential, { message, handshake, signal }: Sent): Promise<Answer> {
+export function post({ origin, token }: Credential, { message, handshake, signal, heard }: Sent): Promise<Answer> {
   const types = { "content-type": "application/json", accept: "application/json, text/event-stream" };
-  return callBot(resourceOf(origin), {
+  const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerWithinMs)];
+  const request = {
     method: "POST",
     headers: { ...headersOf(message, handshake), ...types, authorization: `Bearer ${token}` },
     body: JSON.stringify(message),
-    signal: AbortSignal.any([signal, AbortSignal.timeout(answerWithinMs)]),
+    signal: AbortSignal.any([signal, ...limit]),
+  };
+  const hear = (text: string): string => {
+    const one = jsonIn(text);
+    if (isJsonObject(one) && one.jsonrpc === "2.0") heard(one);
+    return text;
+  };
+  return callBot(resourceOf(origin), request, async (answer) => {
+    if (answer.status === 401) return answer.text();
+    const isEvents = answer.headers.get("content-type")?.toLowerCase().startsWith("text/event-stream") === true;
+    if (!isEvents || answer.body === null) return hear(await answer.text());
+    for await (const data of eventsOf(answer.body)) hear(data);
+    return "";
   });
 }
 
-/** The bot sends each answer whole, as JSON or as server-sent events. */
-export function messagesIn({ headers, text }: Answer): readonly JsonObject[] {
-  const isEvents = headers.get("content-type")?.toLowerCase().startsWith("text/event-stream") === true;
-  const bodies = isEvents ? text.replace(/\r\n?/g, "\n").split("\n\n").map(dataOf) : [text];
-  return bodies.map(jsonIn).filter((one): one is JsonObject => isJsonObject(one) && one.jsonrpc === "2.0");
-}
-
-function dataOf(event: string): string {
-  const lines = event.split("\n").filter((line) => line.startsWith("data:"));
-  return lines.map((line) => line.slice("data:".length)).join("\n");
-}
-
-/** For an answer that holds no JSON-RPC response. */
-export function troubleOf({ status, headers, text }: Answer, { origin, token, anew }: Credential): Trouble {
-  const body = jsonIn(text);
-  const says = printable(textAt(body, "error_description").replaceAll(token, "[redacted]"));
-  const told = (...sentences: readonly string[]) => new Trouble(sentences.filter(Boolean).join(" "));
-  const bot = `The bot at ${origin}`;
-  if (status === 401) return told(`${bot} refused your token.`, says, anew);
-  if (status === 403 && headers.get("www-authenticate")?.includes("insufficient_scope") === true)
-    return told(says || "The access token lacks a scope.", "This call needs it.", anew.replace(" --scope read", ""));
-  if (status >= 300 && status < 400)
-    return told(
-      `${bot} answered with a redirect, which a token never follows. If it has moved, type: countersign login NEW-ADDRESS`,
-    );
-  if (status === 404)
-    return told(`${bot} has no /mcp. Its admin must add “agents” to its configuration and let the path through.`);
-  if (status === 413) return told(`${bot} refused the call as too large. Send less at once.`);
-  const isPassing = status >= 500 || status === 429;
-  return told(
-    `${bot} answered with HTTP ${status}.`,
-    says || (isPassing ? "Try again in a minute." : "That is no answer of MCP."),
-  );
+/** The data of server-sent events (HTML, section 9.2.6). */
+async function* eventsOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const chunk of body) {
+    const events = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n\r?\n/);
+    rest = events.pop() ?? "";
+    for (const event of events)
+      yield event
+        .split("\n")
+        .flatMap((line) => (line.startsWith("data:") ? [line.slice("data:".length)] : []))
+        .join("\n");
+  }
 }

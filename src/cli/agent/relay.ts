@@ -2,8 +2,9 @@
 import { INTERNAL_ERROR, type JSONRPCMessage, type Transport } from "@modelcontextprotocol/server";
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json.ts";
 import { Trouble } from "./bot.ts";
-import type { Credentials } from "./credentials.ts";
-import { type Handshake, messagesIn, post, type Sent, troubleOf } from "./exchange.ts";
+import type { Credential, Credentials } from "./credentials.ts";
+import { type Handshake, post, type Sent } from "./exchange.ts";
+import { troubleOf } from "./refused.ts";
 
 /** Resolves when the client has gone. `tell` is for the person who reads the client's log. */
 export async function relay(client: Transport, credentials: Credentials, tell: (line: string) => void): Promise<void> {
@@ -15,15 +16,15 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
     const signal = AbortSignal.any([cancelled, gone.signal]);
     const isHandshake = message.method === "initialize";
     if (isHandshake) handshake = { name: textAt(message, "params", "clientInfo", "name") };
-    const answers = await answersTo({ message, handshake, signal }, credentials).catch((error: unknown) => {
+    const heard = (answer: JsonObject): void => {
+      if (isHandshake) handshake = { ...handshake, version: textAt(answer, "result", "protocolVersion") };
+      if (!signal.aborted) client.send(answer as JSONRPCMessage).catch(() => client.close());
+    };
+    await exchange({ message, handshake, signal, heard }, credentials).catch((error: unknown) => {
       const says = error instanceof Trouble ? error.message : `countersign mcp failed: ${String(error)}`;
       if (!signal.aborted) tell(says);
-      return isRequest(message)
-        ? [{ jsonrpc: "2.0", id: message.id, error: { code: INTERNAL_ERROR, message: says } }]
-        : [];
+      if (isRequest(message)) heard({ jsonrpc: "2.0", id: message.id, error: { code: INTERNAL_ERROR, message: says } });
     });
-    if (isHandshake) handshake = { ...handshake, version: textAt(answers.at(-1), "result", "protocolVersion") };
-    for (const answer of answers) if (!signal.aborted) await client.send(answer as JSONRPCMessage);
   };
 
   client.onmessage = (received) => {
@@ -31,10 +32,9 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
     if (message.method === "notifications/cancelled")
       return underWay.get(at(message, "params", "requestId") ?? null)?.abort();
     const call = new AbortController();
-    if (isRequest(message)) underWay.set(message.id, call);
-    void pass(message, call.signal)
-      .catch(() => client.close())
-      .finally(() => isRequest(message) && underWay.get(message.id) === call && underWay.delete(message.id));
+    if (!isRequest(message)) return void pass(message, call.signal);
+    underWay.set(message.id, call);
+    void pass(message, call.signal).then(() => underWay.get(message.id) === call && underWay.delete(message.id));
   };
   client.onerror = (error) =>
     tell(error.name === "ZodError" ? "A line on the standard input is no JSON-RPC message." : error.message);
@@ -49,18 +49,23 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
 const isRequest = (message: JsonObject): message is JsonObject & { readonly id: Json } =>
   message.method !== undefined && message.id !== undefined;
 
-/** Sent again only after a 401, when the bot has done nothing with it. */
-async function answersTo(sent: Sent, credentials: Credentials): Promise<readonly JsonObject[]> {
-  const first = await credentials.current();
-  const tried = await post(first, sent);
-  const second = tried.status === 401 ? await credentials.after(first) : null;
-  const answer = second === null ? tried : await post(second, sent);
+/** Rejects unless a request was answered. It is sent again only after a 401, when the bot has done nothing with it. */
+async function exchange({ heard, ...sent }: Sent, credentials: Credentials): Promise<void> {
   const { message } = sent;
-  if (!isRequest(message) && answer.status < 300) return [];
-  // What is refused before it is read has no id, and the client would wait for ever.
-  const withId = (one: JsonObject) =>
-    isJsonObject(one.error) && one.id == null ? { ...one, id: message.id ?? null } : one;
-  const answers = messagesIn(answer).map(withId);
-  if (isRequest(message) && answers.some(({ id, method }) => id === message.id && method === undefined)) return answers;
+  let isAnswered = false;
+  const hear = (one: JsonObject): void => {
+    if (!isRequest(message) || isAnswered) return;
+    // What is refused before it is read has no id, and the client would wait for ever.
+    const answer = isJsonObject(one.error) ? { ...one, id: one.id ?? message.id } : one;
+    isAnswered = answer.method === undefined && answer.id === message.id;
+    heard(answer);
+  };
+  const send = (credential: Credential) =>
+    post(credential, { ...sent, heard: hear }).catch((error: unknown) => (isAnswered ? null : Promise.reject(error)));
+  const first = await credentials.current();
+  const tried = await send(first);
+  const second = tried?.status === 401 ? await credentials.after(first) : null;
+  const answer = second === null ? tried : await send(second);
+  if (answer === null || (isRequest(message) ? isAnswered : answer.status < 300)) return;
   throw troubleOf(answer, second ?? first);
 }

@@ -64,7 +64,6 @@ function endpointsOf(metadata: ServerMetadata): Endpoints {
     ...(metadata.introspection_endpoint === undefined ? {} : { introspection: text(metadata.introspection_endpoint) }),
     offers: {
       pkce: texts(metadata.code_challenge_methods_supported).includes("S256"),
-      deviceFlow: metadata.device_authorization_endpoint !== undefined,
       registration:
         metadata.registration_endpoint !== undefined || metadata.client_id_metadata_document_supported === true,
       scopes: texts(metadata.scopes_supported),

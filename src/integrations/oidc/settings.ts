@@ -20,7 +20,6 @@ export interface Endpoints {
   /** What the document says that agents' clients can use. */
   readonly offers?: {
     readonly pkce: boolean;
-    readonly deviceFlow: boolean;
     /** Clients need no id from an admin: by RFC 7591, or by a document at their id. */
     readonly registration: boolean;
     readonly scopes: readonly string[];

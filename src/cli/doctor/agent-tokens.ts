@@ -1,0 +1,69 @@
+// Whether the provider can give agents tokens that the bot can check. Only a real sign-in shows audience and subject.
+import { randomBytes } from "node:crypto";
+import { systemClock } from "../../clock.ts";
+import { agentScopes } from "../../core/agent.ts";
+import { type AgentOAuth, resourceOf } from "../../core/agent-oauth.ts";
+import { introspect } from "../../integrations/oidc/access/introspection.ts";
+import { type Reach, unanswered } from "../../integrations/oidc/access/reach.ts";
+import { publishedKeys } from "../../integrations/oidc/access/signed.ts";
+import type { Endpoints } from "../../integrations/oidc/settings.ts";
+import { reachProvider } from "../../main/resource-server.ts";
+import { type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+
+const what = "agents' tokens";
+const page = "See docs/agent-sign-in.md.";
+
+export async function checkAgentTokens({ config, secrets }: Pick<Patient, "config" | "secrets">): Promise<Finding[]> {
+  const { agents, identity } = config;
+  if (agents === null || identity === null) return [];
+  const { oauth } = agents;
+  const { clientSecretEnv } = identity.provider;
+  const secret = oauth.introspect ? secrets.named?.(clientSecretEnv) || null : null;
+  if (oauth.introspect && secret === null)
+    return [fail(what, `${clientSecretEnv} is not set.`, "Set it: agents.oauth.introspect needs the client's secret.")];
+  const reach = reachProvider({ identity, oauth, secret, clock: systemClock });
+  const wrong = await whyUnchecked(reach, oauth).catch((error: unknown) => unanswered(reach, error).why);
+  if (wrong !== null) return [fail(what, wrong, `Until this is fixed, no agent is let in. ${page}`)];
+  const how = oauth.introspect ? "by introspection at" : "with the keys of";
+  const audience = oauth.audience ?? resourceOf(identity.baseUrl);
+  const saw = `Checked ${how} ${reach.settings.issuer}, for the audience ${audience}. To try one: countersign login ${identity.baseUrl}`;
+  return [ok(what, saw), ...doubts(await reach.discover(), oauth)];
+}
+
+async function whyUnchecked(reach: Reach, oauth: AgentOAuth): Promise<string | null> {
+  if (oauth.introspect) {
+    const said = await introspect(reach, randomBytes(32).toString("base64url"));
+    if (said.kind === "vouched") return `${reach.settings.title} calls a made-up token active.`;
+    return said.kind === "unknown" ? said.why : null;
+  }
+  const { keys } = (await publishedKeys(reach)).jwks();
+  const signs = keys.some(({ kty = "", use = "sig" }) => ["RSA", "EC", "OKP"].includes(kty) && use === "sig");
+  return signs ? null : `${reach.settings.title} publishes no key that signs.`;
+}
+
+/** Warnings only: providers leave out of their document what they can do. */
+function doubts({ offers }: Endpoints, oauth: AgentOAuth): readonly Finding[] {
+  if (offers === undefined) return [];
+  const unlisted = agentScopes.map((scope) => oauth.scopes[scope]).filter((name) => !offers.scopes.includes(name));
+  const all = [
+    !offers.pkce &&
+      warn(
+        what,
+        "The provider does not list PKCE with S256, so MCP clients may refuse to sign in there.",
+        "Turn PKCE on at the provider, or let people use countersign login and countersign mcp.",
+      ),
+    unlisted.length > 0 &&
+      warn(
+        what,
+        `The provider does not list the scope ${unlisted.join(" or ")}.`,
+        `Create it, or write its name in agents.oauth.scopes. If countersign login works, the provider only does not publish it. ${page}`,
+      ),
+    oauth.loginClientId === undefined &&
+      warn(
+        what,
+        `countersign login has no client id${offers.registration ? "" : ", and clients cannot register themselves"}.`,
+        `Register a public client at the provider, and set agents.oauth.loginClientId. ${page}`,
+      ),
+  ];
+  return all.filter((one) => one !== false);
+}
