@@ -21,6 +21,8 @@ export async function writeWhole(folder: string, of: WholeFile): Promise<void> {
     throw error;
   }
   await clearLeft(folder, of.name).catch(() => undefined);
+  // Windows cannot flush a directory.
+  if (process.platform === "win32") return;
   const parent = await open(folder, "r");
   try {
     await parent.sync();

@@ -77,7 +77,11 @@ async function byDevice(client: NativeClient, scope: string): Promise<Tokens> {
 }
 
 /** Some providers give all that the person ever agreed to, which would make a read-only agent one that proposes. */
-function mayOf({ scopes: given }: Tokens, offer: SignInOffer, asked: readonly AgentScope[]): readonly AgentScope[] {
+export function mayOf(
+  { scopes: given }: Pick<Tokens, "scopes">,
+  offer: Pick<SignInOffer, "scopes" | "scopePrefix">,
+  asked: readonly AgentScope[],
+): readonly AgentScope[] {
   if (given === null) return asked;
   const names = (scope: AgentScope) => [offer.scopes[scope], offer.scopes[scope].slice(offer.scopePrefix.length)];
   const may = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));

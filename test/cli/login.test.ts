@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { after, test } from "node:test";
+import { mayOf } from "../../src/cli/login.ts";
 import { connectedBySdk, newMachine, pressing } from "../support/agent-sign-in.ts";
 import { nativeClient } from "../support/certified-api.ts";
 import { startCertifiedProvider } from "../support/certified-provider.ts";
@@ -100,6 +101,37 @@ test("Guarantee (sign-in): programs that share a sign-in use each refresh token 
     assert.deepEqual(new Set(answers), new Set(["who ran"]));
     assert.notEqual(machine.kept(baseUrl).refreshToken, before);
   }
+});
+
+test("a refresh that is under way when the input closes is stored before the program ends", async (t) => {
+  configure();
+  const machine = newMachine(t);
+  await machine.login([baseUrl]);
+  machine.change(baseUrl, { refreshAt: 0 });
+  const { send, end } = startRelay(t, machine.env);
+  send({ id: 1, method: "ping" });
+  await end();
+  assert.notEqual(machine.kept(baseUrl).refreshAt, 0);
+});
+
+test("with scopes as Entra ID names them, login sends a resource only where that is their prefix", async (t) => {
+  for (const [scopePrefix, resource] of [
+    ["api://1f2e/", null],
+    [`${mcpUrl}/`, mcpUrl],
+  ] as const) {
+    configure({ scopePrefix });
+    provider.decline(true);
+    const asked = (await newMachine(t).login([baseUrl, "--scope", "read"])).address?.searchParams;
+    const sent = ["scope", "resource", "prompt"].map((name) => asked?.get(name));
+    assert.deepEqual(sent, [`${scopePrefix}read offline_access`, resource, null]);
+  }
+});
+
+test("a token that may do more than was asked for is not kept; one that may do less says so", () => {
+  const offer = { scopePrefix: "api://1f2e/", scopes: { read: "api://1f2e/read", propose: "api://1f2e/propose" } };
+  assert.throws(() => mayOf({ scopes: ["api://1f2e/read", "propose"] }, offer, ["read"]), /asked to read only/);
+  assert.throws(() => mayOf({ scopes: ["profile"] }, offer, ["read"]), /did not grant the scope/);
+  assert.deepEqual(mayOf({ scopes: ["read"] }, offer, ["read", "propose"]), ["read"]);
 });
 
 test("a call at the loopback port without the sign-in's state ends nothing", async (t) => {

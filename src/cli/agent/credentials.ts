@@ -17,8 +17,6 @@ export interface Credentials {
   current(): Promise<Credential>;
   /** After the bot refused this one: another, or null where there is none to be had. */
   after(refused: Credential): Promise<Credential | null>;
-  /** Awaited before the process ends: a refresh that is cut off loses the only good refresh token. */
-  settled(): Promise<unknown>;
 }
 
 /** Throws `WrongWords`. */
@@ -38,7 +36,7 @@ export function credentialsOf(typed: string | undefined, env: NodeJS.ProcessEnv)
       "COUNTERSIGN_TOKEN has a space or an unusual character. Set it to the token alone, without “Bearer”.",
     );
   const anew = `Put a new token into COUNTERSIGN_TOKEN, or unset it and type: countersign login ${origin}`;
-  return { current: async () => ({ origin, token, anew }), after: async () => null, settled: async () => null };
+  return { current: async () => ({ origin, token, anew }), after: async () => null };
 }
 
 /** The file is read for each call, so a sign-in or sign-out counts at once; the bot stays the same for the whole process. */
@@ -63,7 +61,6 @@ function signedIn(folder: string, named: string | null): Credentials {
       const login = await renewed({ ...(await loginAt(folder, refused.origin)), accessToken: refused.token });
       return login.accessToken === refused.token ? null : credentialOf(login);
     },
-    settled: async () => renewing?.catch(() => null),
   };
 }
 

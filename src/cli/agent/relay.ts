@@ -9,6 +9,7 @@ import { troubleOf } from "./refused.ts";
 /** Resolves when the client has gone. `tell` is for the person who reads the client's log. */
 export async function relay(client: Transport, credentials: Credentials, tell: (line: string) => void): Promise<void> {
   const underWay = new Map<Json, AbortController>();
+  const passing = new Set<Promise<void>>();
   const gone = new AbortController();
   let handshake: Handshake = {};
 
@@ -32,9 +33,13 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
     if (message.method === "notifications/cancelled")
       return underWay.get(at(message, "params", "requestId") ?? null)?.abort();
     const call = new AbortController();
-    if (!isRequest(message)) return void pass(message, call.signal);
-    underWay.set(message.id, call);
-    void pass(message, call.signal).then(() => underWay.get(message.id) === call && underWay.delete(message.id));
+    const id = isRequest(message) ? message.id : undefined;
+    if (id !== undefined) underWay.set(id, call);
+    const passed = pass(message, call.signal).then(() => {
+      if (id !== undefined && underWay.get(id) === call) underWay.delete(id);
+      passing.delete(passed);
+    });
+    passing.add(passed);
   };
   client.onerror = (error) =>
     tell(error.name === "ZodError" ? "A line on the standard input is no JSON-RPC message." : error.message);
@@ -43,7 +48,8 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
   await client.start();
   await closed;
   gone.abort();
-  await credentials.settled();
+  // A refresh goes on: cut off, it would lose the only good refresh token.
+  await Promise.all(passing);
 }
 
 const isRequest = (message: JsonObject): message is JsonObject & { readonly id: Json } =>
