@@ -1,0 +1,90 @@
+// One JSON-RPC message to the bot's `/mcp` and what comes back, by MCP's Streamable HTTP binding.
+import { resourceOf } from "../../core/agent-oauth.ts";
+import { at, isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
+import { type Answer, callBot, jsonIn } from "./bot.ts";
+import type { Credential } from "./credentials.ts";
+
+/** What a client of 2025 says once, in `initialize`; the bot keeps no session, so each call repeats it. */
+export interface Handshake {
+  readonly version?: string;
+  readonly name?: string;
+}
+
+/** Specification 2026-07-28, SEP-2243, and the tasks extension: the parameter that `Mcp-Name` repeats. */
+const namedBy: ReadonlyMap<string, string> = new Map([
+  ...["tools/call", "prompts/get"].map((method) => [method, "name"] as const),
+  ...["tasks/get", "tasks/update", "tasks/cancel"].map((method) => [method, "taskId"] as const),
+  ["resources/read", "uri"],
+]);
+
+const ascii = (text: string): string => text.replace(/[^\x20-\x7e]+/g, "-").slice(0, 200);
+
+export function headersOf(message: JsonObject, handshake: Handshake): Record<string, string> {
+  const version = textAt(message, "params", "_meta", "io.modelcontextprotocol/protocolVersion");
+  if (version === "") {
+    return {
+      ...(handshake.version && { "mcp-protocol-version": ascii(handshake.version) }),
+      ...(handshake.name && { "x-countersign-client": ascii(handshake.name) }),
+    };
+  }
+  const method = textAt(message, "method");
+  const field = namedBy.get(method);
+  const name = field === undefined ? undefined : at(message, "params", field);
+  const always = { "mcp-protocol-version": ascii(version), "mcp-method": ascii(method) };
+  return typeof name === "string" ? { ...always, "mcp-name": headerValue(name) } : always;
+}
+
+function headerValue(text: string): string {
+  const isPlain = /^[\x20-\x7e]+$/.test(text) && text === text.trim() && !text.startsWith("=?base64?");
+  return isPlain ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`;
+}
+
+/** `get_plan` waits for 30 seconds, and a proposal for its dry runs. A subscription lasts until it is cancelled. */
+const answerWithinMs = 120_000;
+
+export interface Sent {
+  readonly message: JsonObject;
+  readonly handshake: Handshake;
+  /** Closes the connection, which is how a call is cancelled over HTTP. */
+  readonly signal: AbortSignal;
+  /** Each JSON-RPC message of the answer, as it comes; none of a 401. */
+  readonly heard: (message: JsonObject) => void;
+}
+
+export function post({ origin, token }: Credential, { message, handshake, signal, heard }: Sent): Promise<Answer> {
+  const types = { "content-type": "application/json", accept: "application/json, text/event-stream" };
+  const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerWithinMs)];
+  const request = {
+    method: "POST",
+    headers: { ...headersOf(message, handshake), ...types, authorization: `Bearer ${token}` },
+    body: JSON.stringify(message),
+    signal: AbortSignal.any([signal, ...limit]),
+  };
+  const hear = (text: string): string => {
+    const one = jsonIn(text);
+    if (isJsonObject(one) && one.jsonrpc === "2.0") heard(one);
+    return text;
+  };
+  return callBot(resourceOf(origin), request, async (answer) => {
+    if (answer.status === 401) return answer.text();
+    const isEvents = answer.headers.get("content-type")?.toLowerCase().startsWith("text/event-stream") === true;
+    if (!isEvents || answer.body === null) return hear(await answer.text());
+    for await (const data of eventsOf(answer.body)) hear(data);
+    return "";
+  });
+}
+
+/** The data of server-sent events (HTML, section 9.2.6). */
+async function* eventsOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const chunk of body) {
+    const events = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n\r?\n/);
+    rest = events.pop() ?? "";
+    for (const event of events)
+      yield event
+        .split("\n")
+        .flatMap((line) => (line.startsWith("data:") ? [line.slice("data:".length)] : []))
+        .join("\n");
+  }
+}
