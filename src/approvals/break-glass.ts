@@ -20,6 +20,7 @@ export interface Breaking {
 /** null when they may. Denials of rules and freezes are not looked at here: they hold whatever this says. */
 export function mayBreak(rule: BreakGlass | undefined, { request, by, question }: Breaking): Refusal | null {
   if (rule === undefined) return notSetUp();
+  if (request.requester.agent !== undefined) return neverAnAgent();
   // Its steps would count as approved for hours or months, and the review would see only the start.
   if (procedureIn(request.plan) !== undefined || request.under !== undefined)
     return forbidden(
@@ -33,6 +34,13 @@ export function mayBreak(rule: BreakGlass | undefined, { request, by, question }
 
 export function notSetUp(): Refusal {
   return forbidden("Break-glass is not set up here.", "An admin can add the section “breakglass” to the policy.");
+}
+
+export function neverAnAgent(): Refusal {
+  return forbidden(
+    "Break-glass can't start what an agent proposed.",
+    "Type the command yourself, and use break-glass on your own request.",
+  );
 }
 
 export function neverADrill(): Refusal {

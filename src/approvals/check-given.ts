@@ -14,6 +14,8 @@ export function givenProblems({ if: asked, verbs }: Match, path: PolicyProblem["
   const { names } = read.expression;
   const gives = verbs.length === 0 || giving.some((verb) => fitsAny(verbs, verb));
   if (!names.has("who") || names.has("beneficiary") || !gives) return [];
+  // Whoever gains access is never an agent, so nothing can be said of them instead.
+  if (!/\bwho\b(?!\.(agent|client)\b)/.test(asked.expression)) return [];
   const says =
     "This denies what people ask for, and not access that others ask for on their behalf: say the same of “beneficiary” if they are to have none";
   return [{ path, says, came: asked.expression, isWarning: true }];

@@ -36,6 +36,7 @@ const lists = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "
 
 /** false only where it is certain that nothing matches both. */
 function mayMeet(a: Match, b: Match): boolean {
+  if ([a.agent, b.agent].includes(false) && [a.agent, b.agent].some(Boolean)) return false;
   return lists.every((key) => {
     const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];
     if (ours === undefined || theirs === undefined || ours.length === 0 || theirs.length === 0) return true;

@@ -33,6 +33,7 @@ const further = [
   "subjects",
   "assurance",
   "onCall",
+  "agent",
   "beneficiary",
   "withoutLabels",
   "hours",

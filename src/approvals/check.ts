@@ -2,6 +2,7 @@
 
 import type { PolicyFacts, PolicyProblem } from "../core/config.ts";
 import type { Freeze, Match, Rule } from "../core/policy.ts";
+import { agentProblems } from "./check-agents.ts";
 import { breakGlassProblems } from "./check-break-glass.ts";
 import { ciProblems } from "./check-ci.ts";
 import { gateProblems } from "./check-gate.ts";
@@ -35,6 +36,7 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
     ...neverReached(policy.rules),
     ...(facts.saysWhoCounts === true ? [] : pairProblems(policy.rules)),
     ...breakGlassProblems(facts),
+    ...agentProblems(facts),
   ];
 }
 

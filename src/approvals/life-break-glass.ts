@@ -1,9 +1,11 @@
 // Break-glass in the life of a request: from waiting to approved without its missing votes, for exactly what was shown.
+
 import type { BrokenGlass } from "../core/break-glass.ts";
 import { refOf } from "../core/person.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { type Request, standingGlass } from "../core/request.ts";
 import { audit } from "./audit-drafts.ts";
+import { neverAnAgent } from "./break-glass.ts";
 import type { LifeContext, LifeEvent } from "./events.ts";
 import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
 import type { Stepped } from "./life.ts";
@@ -38,6 +40,7 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
 }
 
 function notBreakable(request: Request, event: Of<"break-glass">, { now, standings }: LifeContext): Refusal | null {
+  if (request.requester.agent !== undefined) return neverAnAgent();
   if (request.state === "executing" || request.state === "verifying")
     return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
   if (request.state === "approved")

@@ -1,8 +1,10 @@
 // A rule's condition on a CI result. An unknown result restricts, and permits nothing.
+
 import { type CiCondition, ciKey } from "../core/ci.ts";
 import type { Match, Policy, Question } from "../core/policy.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { matchQuestion } from "./match.ts";
+import { bothWays } from "./match-agent.ts";
 import { stepsAsked } from "./steps.ts";
 
 /** A red build must not block `halt` or `policy apply`, unless the rule names them. */
@@ -34,7 +36,7 @@ export function ciNeeded({ rules }: Policy, question: Question): readonly CiCond
     if (match.ci === undefined) continue;
     const mayMatch = (part: Question) =>
       reachesChange(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if ([question, ...stepsAsked(question)].some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
+    if ([question, ...stepsAsked(question)].flatMap(bothWays).some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
   }
   return [...needed.values()];
 }

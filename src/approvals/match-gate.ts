@@ -1,8 +1,10 @@
 // A rule's condition on the gate of a dataset. An unknown gate restricts, and permits nothing.
+
 import type { Match, Policy, Question, Rule } from "../core/policy.ts";
 import type { GateCondition } from "../core/quality.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { matchQuestion } from "./match.ts";
+import { bothWays } from "./match-agent.ts";
 import { reachesChange } from "./match-ci.ts";
 import { stepsAsked } from "./steps.ts";
 
@@ -30,7 +32,7 @@ export function gatesNeeded({ rules }: Policy, question: Question): readonly Gat
     if (match.quality === undefined) continue;
     const mayMatch = (part: Question) =>
       counts(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if ([question, ...stepsAsked(question)].some(mayMatch))
+    if ([question, ...stepsAsked(question)].flatMap(bothWays).some(mayMatch))
       needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
   }
   return [...needed.values()];

@@ -1,6 +1,8 @@
 // Does a rule match a question, and where? Each condition answers with its reason.
+
 import type { Because, Match, Place, Question } from "../core/policy.ts";
 import { type Condition, type Holds, holdsAs, together } from "./condition.ts";
+import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";
 import { timeConditions } from "./match-time.ts";
@@ -35,6 +37,7 @@ export function matchQuestion(
   const general = [
     ...whatConditions(match, question),
     ...peopleConditions(match, question, stance === "denies"),
+    ...agentConditions(match, question),
     ...timeConditions(match, question.now),
   ];
   const places = question.places.length === 0 ? [nowhere] : question.places;

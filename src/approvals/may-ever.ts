@@ -4,6 +4,7 @@ import { assurances, type Person } from "../core/person.ts";
 import type { Match, Policy, Question, Rule } from "../core/policy.ts";
 import { namesVerbsOf } from "../core/rule-verbs.ts";
 import { fitsAny } from "./glob.ts";
+import { isOfAgent } from "./match-agent.ts";
 import { isAboutOneself, rulesFor, tellsOfRules } from "./policy.ts";
 
 /** True when a rule could let the person; a rule that denies the verb to them everywhere and always takes it away. */
@@ -16,6 +17,8 @@ export function mayEver(
   system?: string,
 ): boolean {
   if (isAboutOneself(verb)) return true;
+  const { agent, ...self } = person;
+  if (agent !== undefined && !mayEver(policy, verb, verbKind, self, system)) return false;
   const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => isOneOf(match, person));
   const isReplaced = (rule: Rule) => policy.rules.some((other) => other.replaces === rule.name);
   const deniedEverywhere = concerned.some(
@@ -54,7 +57,9 @@ function mayBeIn({ match }: Rule, verb: string, system: string | undefined): boo
   return match.system === undefined || inSystems.has(verb);
 }
 
-function isOneOf({ groups, subjects = [] }: Match, person: Person): boolean {
+function isOneOf(match: Match, person: Person): boolean {
+  const { groups, subjects = [] } = match;
+  if (!isOfAgent(match, person.agent?.client)) return false;
   if (groups.length > 0 && !groups.some((group) => person.groups.includes(group))) return false;
   const { subject } = person;
   const names = [person.account.userId, subject === null ? "" : `${subject.issuer}#${subject.subject}`];

@@ -37,7 +37,8 @@ export function noRule(tried: readonly Tried[], question: Question, place: numbe
   return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${peopleWords(asked, unknown)}.${unknown}` };
 }
 
-function notAllowed({ groups }: Asker): string {
+function notAllowed({ groups, agent }: Asker): string {
+  if (agent !== undefined) return "no policy rule allows it for this agent";
   if (groups.length === 0) return "no policy rule allows it for you";
   return `no policy rule allows it for your ${groups.length === 1 ? "group" : "groups"} (${groups.join(", ")})`;
 }

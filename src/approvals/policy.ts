@@ -3,11 +3,13 @@
 import { drillVerb } from "../core/drill.ts";
 import { isInWindow } from "../core/freezes.ts";
 import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../core/policy.ts";
+import { decideForAgent } from "./for-agents.ts";
 import { isInForce } from "./freeze.ts";
 import { withGlass } from "./glass-decision.ts";
 import { withPowers } from "./incident-powers.ts";
 import { type Measured, measure } from "./limits.ts";
 import { type Matched, matchQuestion } from "./match.ts";
+import { bothWays } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
 import { gateConditions, gateWords, isGate } from "./match-gate.ts";
 import { incidentConditions } from "./match-incident.ts";
@@ -42,6 +44,10 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
  * rule by adding an object elsewhere, and a place that no rule surely lets denies the whole. The order of rules never matters.
  */
 export function decidePolicy(policy: Policy, question: Question): Decision {
+  if (question.who.agent !== undefined)
+    return decideForAgent(policy, question, (asked, step) =>
+      decideOne(step?.at === undefined ? policy : { ...policy, freezes: [] }, asked),
+    );
   return withPowers(policy, question, (asked) => decideWithSteps(policy, asked));
 }
 
@@ -138,9 +144,11 @@ export function freezes(freeze: Freeze, question: Question): boolean {
   if (question.verbKind !== "change" || question.dryRun || question.places.length === 0) return false;
   if (!isInForce(freeze.window, question.now)) return false;
   const { except } = freeze;
-  const { places } = matchQuestion(freeze.name, freeze.match, "denies", question);
-  if (except === undefined) return places.size > 0;
-  return question.places.some((place, index) => places.has(index) && !isInWindow(except, place));
+  return bothWays(question).some((asked) => {
+    const { places } = matchQuestion(freeze.name, freeze.match, "denies", asked);
+    if (except === undefined) return places.size > 0;
+    return question.places.some((place, index) => places.has(index) && !isInWindow(except, place));
+  });
 }
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;

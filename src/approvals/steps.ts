@@ -1,4 +1,5 @@
 // A procedure needs what it needs itself, and what each of its steps would need if it were typed.
+import { agentsRule } from "../core/agent.ts";
 import type { Because, Decision, Question, Requirement, StepQuestion } from "../core/policy.ts";
 import type { Under } from "../core/request.ts";
 import { withCasting } from "./casting.ts";
@@ -50,9 +51,15 @@ export function covers(met: Requirement | null, asked: Requirement): boolean {
   return (need.kind === "each" ? need.of : [need]).every((part) => meetsToo(have, part));
 }
 
+/** Whether people have approved enough for this decision. The built-in rule for agents only asks that somebody has. */
+export function isEnough(met: Requirement | null, decision: Exclude<Decision, { kind: "deny" }>): boolean {
+  if (decision.kind === "allow" || covers(met, decision.requirement)) return true;
+  return met !== null && decision.rules.length === 1 && decision.rules[0] === agentsRule;
+}
+
 /** A step needs no votes of its own while those of its procedure are enough. */
 export function withVotesOf(under: Under, decision: Decision): Decision {
-  if (decision.kind !== "approvals" || !covers(under.met, decision.requirement)) return decision;
+  if (decision.kind !== "approvals" || !isEnough(under.met, decision)) return decision;
   const { rules, because, policy } = decision;
   return { kind: "allow", rules, because, policy };
 }

@@ -28,9 +28,10 @@ export const cliCommands: readonly CliCommand[] = [
   },
   {
     name: "plan",
-    usage: "countersign plan VERB … [-f FILE] [--config FILE] [--as USER_ID | --groups NAME,…] [--json]",
+    usage:
+      "countersign plan VERB … [-f FILE] [--config FILE] [--as USER_ID | --groups NAME,…] [--agent CLIENT_ID] [--json]",
     summary: "show the plan, digest, risk facts and needed approvals of a command",
-    help: "Computes what the same command in Slack would request, and changes nothing. -f names a manifest, - reads it from the\nstandard input. --as names the Slack user whose groups in the configuration count, --groups the groups themselves (Slack's\nuser groups are known to the running bot only); without either, somebody in no group. Exits with 0 when the policy would allow\nit or ask for approvals, with 1 when it would refuse.",
+    help: "Computes what the same command in Slack would request, and changes nothing. -f names a manifest, - reads it from the\nstandard input. --as names the Slack user whose groups in the configuration count, --groups the groups themselves (Slack's\nuser groups are known to the running bot only); without either, somebody in no group. --agent asks as their agent.\nExits with 0 when the policy would allow it or ask for approvals, with 1 when it would refuse.",
     load: async () => (await import("./plan.ts")).plan,
   },
   {
@@ -50,7 +51,7 @@ export const cliCommands: readonly CliCommand[] = [
   {
     name: "policy",
     usage:
-      "countersign policy check [FILE]\ncountersign policy test CASES… [--config FILE]\ncountersign policy why VERB [--on PLACE]… [--as USER_ID | --groups NAME,…] [--assurance WORD] [--subject ISSUER#SUB] [--on-call NAME,…]\n  [--arg NAME=VALUE]… [--label NAME=VALUE]… [--risk FACT]… [--replicas BEFORE:AFTER] [--at TIME] [--reason TEXT] [--config FILE]\n  [--severity P0 [--set-by USER_ID | --set-by-groups NAME,… | --set-by-alert NAME]] [--ci WORKFLOW=RESULT]… [--quality DATASET=RESULT]…\ncountersign policy replay [FILE] [--since 30d] [--log EXPORTED]",
+      "countersign policy check [FILE]\ncountersign policy test CASES… [--config FILE]\ncountersign policy why VERB [--on PLACE]… [--as USER_ID | --groups NAME,…] [--assurance WORD] [--subject ISSUER#SUB] [--on-call NAME,…]\n  [--arg NAME=VALUE]… [--label NAME=VALUE]… [--risk FACT]… [--replicas BEFORE:AFTER] [--at TIME] [--reason TEXT] [--config FILE]\n  [--severity P0 [--set-by USER_ID | --set-by-groups NAME,… | --set-by-alert NAME]] [--ci WORKFLOW=RESULT]… [--quality DATASET=RESULT]…\n  [--agent CLIENT_ID]\ncountersign policy replay [FILE] [--since 30d] [--log EXPORTED]",
     summary: "check, test, explain and replay the policy",
     help: "check prints every error with its line and how to fix it. test runs files of cases and prints each unexpected decision with its\nreasons; it then exits with 1. why prints one decision with its reasons, with PLACE as cluster:namespace/kind/name; it exits\nwith 1 for a refusal. replay reads the audit log (from the running bot, its store or an exported log) and shows which requests\nFILE's policy would have decided differently; it changes nothing.",
     load: async () => (await import("./policy.ts")).policy,

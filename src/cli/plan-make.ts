@@ -31,6 +31,8 @@ export interface PlanAsked {
   readonly userId: string | null;
   /** In place of those groups of the configuration that list the user. */
   readonly groups: readonly string[] | null;
+  /** The client id of an agent that asks for them. */
+  readonly agent?: string;
 }
 
 export interface MadePlan {
@@ -124,7 +126,7 @@ function withManifest({ parsed, manifest }: PlanAsked): Parsed | Refusal {
 }
 
 /** The groups that the configuration itself lists; Slack's user groups are known to the running bot only. */
-function askerOf(config: Config, { userId, groups }: PlanAsked): Person {
+function askerOf(config: Config, { userId, groups, agent }: PlanAsked): Person {
   const account = { enterpriseId: null, teamId: "", userId: userId ?? "" };
   const known = config.policy.groups.map((group) => group.name);
   const strange = groups?.find((name) => !known.some((one) => one === name));
@@ -140,6 +142,7 @@ function askerOf(config: Config, { userId, groups }: PlanAsked): Person {
     assurance: "none",
     name: userId ?? "somebody",
     zone: "UTC",
+    ...(agent === undefined ? {} : { agent: { client: agent, title: agent } }),
     groups: groupsAbove(
       config.policy.groups,
       counted.map((group) => group.name),

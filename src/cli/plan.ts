@@ -17,7 +17,8 @@ export const plan: CliRun = async (argv, env) => {
   const file = takeOption(named.rest, "-f", "--file");
   const as = takeOption(file.rest, "--as");
   const groups = takeOption(as.rest, "--groups");
-  const parsed = parse(groups.rest.map(quoted).join(" "), verbs);
+  const agent = takeOption(groups.rest, "--agent");
+  const parsed = parse(agent.rest.map(quoted).join(" "), verbs);
   if (isRefusal(parsed)) return refused(parsed, json.on, 2);
   const config = readConfig(configFile(named.value, env));
   const manifest = file.value === undefined ? null : await readInput(file.value);
@@ -26,6 +27,7 @@ export const plan: CliRun = async (argv, env) => {
     parsed,
     manifest,
     userId: as.value ?? null,
+    ...(agent.value === undefined ? {} : { agent: agent.value }),
     groups: groups.value?.split(",").filter((name) => name !== "") ?? null,
   });
   if (isRefusal(made)) return refused(made, json.on, 1);

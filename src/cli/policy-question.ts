@@ -16,7 +16,7 @@ import type { ReadCommand } from "../policy-tests/given.ts";
 export function questionFor(config: Config, given: Supposition): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
-  const { who, beneficiary: described, incident, ...asked } = given;
+  const { who, agent, beneficiary: described, incident, ...asked } = given;
   const named = namedIn(given);
   // Whoever is described without a name is not who asks.
   const beneficiary = described === undefined ? named : { userId: "somebody-else", ...named, ...described };
@@ -24,7 +24,7 @@ export function questionFor(config: Config, given: Supposition): Question {
     { verbs, access: config.access, environmentOf },
     {
       ...asked,
-      who: supposedAsker(people, who),
+      who: { ...supposedAsker(people, who), ...(agent === undefined ? {} : { agent }) },
       beneficiary: beneficiary === null ? null : supposedAsker(people, beneficiary),
     },
   );

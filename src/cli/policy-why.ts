@@ -24,6 +24,7 @@ const options = {
   config: { type: "string" },
   on: { type: "string", multiple: true },
   as: { type: "string" },
+  agent: { type: "string" },
   groups: { type: "string" },
   subject: { type: "string" },
   assurance: { type: "string" },
@@ -83,6 +84,7 @@ function rawGiven(text: string, given: Given, verbs: readonly string[]): Written
   return {
     ...(isVerb ? { verb: text } : { command: text }),
     who: personOf(given, ""),
+    ...(given.agent === undefined ? {} : { agent: given.agent }),
     ...beneficiaryOf(given),
     ...incidentOf(given),
     ...resultsOf(given, "ci"),

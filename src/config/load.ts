@@ -131,6 +131,7 @@ export function policyFacts(config: Config, words: Words): PolicyFacts {
     clusters: config.clusters,
     ...(config.identity === null ? {} : { issuer: config.identity.provider.issuer }),
     accounts: config.accounts.map(({ name }) => name),
+    clients: config.agents?.clients.map(({ id }) => id) ?? [],
     schedules: config.onCall.schedules.map((schedule) => schedule.name),
     access: config.access,
     saysWhoCounts: at(config.policySource, "policy", "onePersonMeets") !== undefined,

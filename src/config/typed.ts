@@ -29,7 +29,8 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
   const access = accessConfig(read.access);
   const policySource = countersignedIn(file, more);
   const assurance = identity === undefined ? "none" : "linked";
-  const policy = policyOf(read.policy, { groups: groupConfigs(read.groups), assurance, breakGlass });
+  const around = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
+  const policy = policyOf(read.policy, around);
   const named = mappedClaims(
     clusters.map((cluster) => cluster.impersonation),
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],

@@ -10,6 +10,9 @@ export interface Agent {
   readonly title: string;
 }
 
+/** The built-in rule that asks for an approval where the policy's rules ask for none. No rule's name can have a colon. */
+export const agentsRule = "built-in:agents";
+
 export const agentScopes = ["read", "propose"] as const;
 export type AgentScope = (typeof agentScopes)[number];
 

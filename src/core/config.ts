@@ -275,6 +275,8 @@ export interface PolicyFacts {
   readonly issuer?: string;
   /** Names of the accounts. */
   readonly accounts?: readonly string[];
+  /** Client ids of the agents that the configuration names. */
+  readonly clients?: readonly string[];
   /** Every outside system of the bot; absent where they are not known. */
   readonly systems?: readonly string[];
   /** Names of the on-call schedules; absent where they are not known: no name of one is then refused. */

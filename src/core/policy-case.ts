@@ -15,6 +15,8 @@ export interface Supposition extends Omit<Question, "verbKind" | "who" | "benefi
   /** Absent: none is open. */
   readonly incident?: SupposedIncident;
   readonly who: SupposedPerson;
+  /** The client id of the agent that asks for them. */
+  readonly agent?: string;
   /** Absent: whom the arguments name, such as those of a grant, or nobody else than who asks. */
   readonly beneficiary?: SupposedPerson;
 }

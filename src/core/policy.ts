@@ -294,6 +294,8 @@ export interface Policy {
   readonly calendars?: readonly Calendar[];
   /** Absent: nobody may run anything without its approvals. */
   readonly breakGlass?: BreakGlass;
+  /** `atLeast`: what an agent's change needs where the rules allow it at once. Absent: agents may do nothing. */
+  readonly agents?: { readonly atLeast: Requirement };
   readonly defaults: {
     readonly expiresInMs: number;
     readonly startWithinMs: number;
@@ -345,6 +347,8 @@ export interface Match {
   readonly args: Readonly<Record<string, readonly string[]>>;
   /** `issuer#sub` of a sign-in, or a member id of Slack. */
   readonly subjects?: readonly string[];
+  /** Whether an agent asks, or the client ids of those that match. */
+  readonly agent?: boolean | readonly string[];
   /** Least assurance of the asker. Only what lets asks for it: nobody escapes what restricts by not signing in. */
   readonly assurance?: Assurance;
   /** Schedules, on one of which the asker is now. */

@@ -76,5 +76,5 @@ export function deniedCommand(
   const endsText = isWide && Object.values(params).some(({ target: spec }) => spec?.endsText);
   const takesPlace = params.namespace?.isTypedOnly === true && invoked.invocation.args.namespace === undefined;
   const narrower = endsText ? examples[0] : takesPlace ? examples.find((one) => one.includes(" -n ")) : undefined;
-  return denied(decision, { verb: name, isUnlinked, on, about, narrower });
+  return denied(decision, { verb: name, isUnlinked, on, about, narrower, agent: person.agent?.client });
 }

@@ -7,6 +7,7 @@ import { parseConfigText } from "../config/document.ts";
 import { type ConfigErrors, errorsAt, type Path, type Problem } from "../config/problem.ts";
 import { suggested, unlessKnown } from "../config/suggestion.ts";
 import { problemsIn } from "../config/written.ts";
+import { agentsRule } from "../core/agent.ts";
 import type { PolicyProblem } from "../core/config.ts";
 import type { Policy } from "../core/policy.ts";
 import type { Expectation, PolicyCase, Supposition } from "../core/policy-case.ts";
@@ -16,7 +17,7 @@ import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
 
 /** What the configuration that is tested has. */
 export interface CasesContext extends GivenContext {
-  readonly policy: Pick<Policy, "rules" | "freezes" | "groups">;
+  readonly policy: Pick<Policy, "rules" | "freezes" | "groups" | "agents">;
   /** Whether what a case names exists; paths are those within `given`. */
   readonly check: (given: Supposition) => readonly PolicyProblem[];
 }
@@ -71,7 +72,7 @@ function expectProblems(expect: Expected, { policy }: CasesContext): readonly Pr
   const denying = [...names, "breakglass", ...denialCodes];
   const { deny } = expect;
   return [
-    ...among("rule", "rules", names),
+    ...among("rule", "rules", policy.agents === undefined ? names : [...names, agentsRule]),
     ...among("group", "veto", groups),
     ...(deny === undefined ? [] : unlessKnown(["deny"], "rule", deny, denying)),
   ];

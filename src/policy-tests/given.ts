@@ -44,6 +44,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       verb: said.verb,
       args: said.args,
       who: personOf(given.who ?? {}),
+      ...(given.agent === undefined ? {} : { agent: given.agent }),
       ...(beneficiary === undefined ? {} : { beneficiary: personOf(beneficiary) }),
       places: places.flatMap((place) => ("says" in place ? [] : [place])),
       ...(incident === null || "says" in incident ? {} : { incident }),

@@ -40,6 +40,7 @@ const person = (description: string) =>
 
 export const given = s.object("What is asked: a `command`, or a `verb` with its arguments.", [], {
   who: person("The requester."),
+  agent: s.text("The client id of an agent that asks for the requester. Default: they ask themselves."),
   beneficiary: person("Who gains access. Default: the person in the command, else the requester."),
   command: s.text("The command as people type it in Slack, without its prefix.", {
     examples: ["grant @U024BE7LH read-logs on production:shop/ for 2h"],

@@ -34,6 +34,7 @@ const known = [
   "subject",
   "severity",
   "setBy",
+  "agent",
 ];
 const columns = ["groups", "verb", "place", "also", "says"] as const;
 type Row = Readonly<Record<(typeof columns)[number], string>>;
@@ -104,6 +105,7 @@ function questionOf(row: Row, { groups }: Policy): Question {
         .map(asGroupName),
       assurance: assurances.find((one) => one === also.get("assurance")) ?? "directory",
       subject: also.get("subject") ?? null,
+      ...(also.has("agent") ? { agent: also.get("agent") ?? "" } : {}),
       ...(also.get("onCall") === "unknown" ? {} : { onCall: names("onCall") }),
     },
     places: row.place === "" ? [] : placesOf(placeOf(row.place, pairs("labels")), also),
@@ -154,7 +156,7 @@ function short(decision: Decision): string {
   }
 }
 
-test("there are twenty recipes after the whole company", () => assert.equal(recipes.length, 20));
+test("there are twenty-one recipes after the whole company", () => assert.equal(recipes.length, 21));
 
 test("the whole company of the first one has a policy without a warning, and it means what its cases say", async (t) => {
   assert.match(company, /^1\. A whole company/);

@@ -39,6 +39,8 @@ export function whoValue(
     ...(left.subject === true ? {} : { subject: who.subject ?? "" }),
     ...(left.groups === true ? {} : { groups: [...who.groups] }),
     assurance: who.assurance,
+    agent: who.agent !== undefined,
+    client: who.agent ?? "",
     ...(who.onCall === undefined || left.onCall === true ? {} : { onCall: [...who.onCall] }),
   };
 }

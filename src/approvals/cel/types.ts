@@ -62,13 +62,13 @@ const place = fields({
   replicas,
 });
 
-const person = fields({
+const person = {
   userId: text,
   subject: text,
   groups: listOf(one("group")),
   assurance: one("assurance"),
   onCall: listOf(one("schedule")),
-});
+};
 
 /** Everything that an expression may name; `environment.ts` gives the values, docs/policy.md the meanings. */
 export const declared: Readonly<Record<string, CelType>> = Object.assign(
@@ -77,8 +77,8 @@ export const declared: Readonly<Record<string, CelType>> = Object.assign(
     verb: one("verb"),
     action: one("action"),
     args: map,
-    who: person,
-    beneficiary: person,
+    who: fields({ ...person, agent: bool, client: text }),
+    beneficiary: fields(person),
     places: listOf(place),
     place,
     risks: listOf(one("risk")),

@@ -29,6 +29,7 @@ export const canI = defineRead({
     "can-i delete production:shop/",
     "can-i set-image checkout",
     "can-i grant @U024BE7LH read-logs on production:shop/ for 2h",
+    "can-i restart checkout --agent claude-code",
     "can-i breakglass checkout --waiting rollback",
   ],
   params: {
@@ -37,6 +38,7 @@ export const canI = defineRead({
     ...furtherParams,
     as: flag({ usage: "CREDENTIAL", summary: "for grant: binding or token" }),
     waiting: flag({ usage: "VERB", summary: "for breakglass: the command of the waiting request" }),
+    agent: flag({ usage: "CLIENT", summary: "ask as your agent with this client id" }),
   },
   needs: ["policy", "catalogue"],
   settle({ target, person, ...typed }) {
@@ -53,7 +55,8 @@ export const canI = defineRead({
     if (isRefusal(further)) return further;
     const waits = waiting === null ? {} : { waiting: waiting.name };
     const command = { verb: verb.name, target: args.target, ...further, ...waits };
-    const question = await policy.suppose(command, asking.person, asking);
+    const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
+    const question = await policy.suppose(command, { ...asking.person, ...agent }, asking);
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
     if (isRefusal(decision)) return decision;

@@ -14,6 +14,14 @@ const labelValue = s.kind<string>({ type: "string", maxLength: 63 });
 const risks = s.namesOf<RiskKind>();
 const actions = s.namesOf<Question["verbKind"]>();
 
+const agent = s.kind<boolean | readonly string[]>(
+  {
+    ...{ type: ["boolean", "array", "string"], items: { type: "string", minLength: 1, maxLength: 500 } },
+    ...{ minItems: 1, minLength: 1, maxItems: 1_000 },
+  },
+  (written) => (typeof written === "string" ? [written] : (written as boolean | readonly string[])),
+);
+
 const person = {
   subjects: s.names("People: `issuer#sub` of a sign-in, or a Slack member id."),
   assurance: assurance("How surely the bot must know them, at least. Only for rules that allow. Default: any."),
@@ -78,6 +86,9 @@ const aboutRequest = {
   groups: groups(
     "Groups. The requester must be in one of these. For a rule with `deny` and for a freeze, the person who gains access also counts.",
     { default: [] },
+  ),
+  agent: agent(
+    "`true`: an agent asks for the requester. `false`: they ask themselves. Or client ids, of which the agent must have one. An agent never gets more than its person.",
   ),
   ...aboutPlan,
 };

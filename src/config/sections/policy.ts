@@ -1,4 +1,5 @@
 // `policy`: who may do what, and whose approval it needs.
+import type { AgentsConfig } from "../../core/agent.ts";
 import { digestOf } from "../../core/digest.ts";
 import type { Json } from "../../core/json.ts";
 import type { Assurance } from "../../core/person.ts";
@@ -104,10 +105,12 @@ export interface PolicySetting {
   /** Of the people whom a rule allows something that names none: `linked` where sign-in is configured. */
   readonly assurance: Assurance;
   readonly breakGlass?: BreakGlassSection | undefined;
+  readonly agents?: Pick<AgentsConfig, "approvers"> | undefined;
 }
 
 /** Names in it may still be unknown. */
-export function policyOf(read: s.ValueOf<typeof policy>, { groups, assurance, breakGlass }: PolicySetting): Policy {
+export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting): Policy {
+  const { groups, assurance, breakGlass, agents } = setting;
   const { timeZone, onePersonMeets } = read;
   const { denials: denyThreshold, ...times } = read.defaults;
   const defaults = { ...times, denyThreshold };
@@ -125,7 +128,9 @@ export function policyOf(read: s.ValueOf<typeof policy>, { groups, assurance, br
     ...(breakGlass && { breakGlass: breakGlassOf(breakGlass, around) }),
   };
   const meant = { ...canonical, rules: canonical.rules.map((one) => withSaidDefaults(one, defaults)) };
-  return { digest: digestOf(meant as unknown as Json), ...canonical };
+  // As if a rule had said it. The section itself is in the digest of the whole configuration.
+  const atLeast = agents && requirementOf(s.readSetting(approvals, { count: 1, from: agents.approvers }), around);
+  return { digest: digestOf(meant as unknown as Json), ...canonical, ...(atLeast && { agents: { atLeast } }) };
 }
 
 /**

@@ -1,5 +1,5 @@
 // What a canary reads before it moves on: whether it is still allowed, and how its new version does.
-import { covers } from "../../approvals/steps.ts";
+import { isEnough } from "../../approvals/steps.ts";
 import type { PlannedCanary } from "../../core/canary.ts";
 import { numberAt, textAt } from "../../core/json.ts";
 import type { ObjectRef } from "../../core/kube.ts";
@@ -24,7 +24,7 @@ export async function stillAllowed(deps: Deps, request: Request): Promise<Person
   const decision = whyAnother(request.requester, person) ?? (await decideAgain(deps, request, request.plan, how));
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return denied(decision, { verb: request.plan.verb });
-  if (decision.kind === "allow" || covers(request.requirement, decision.requirement)) return person;
+  if (isEnough(request.requirement, decision)) return person;
   return refuse("not-eligible", "The policy now asks for more approvals.", "Request it again.");
 }
 

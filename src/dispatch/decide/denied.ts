@@ -13,6 +13,8 @@ export interface Of {
   readonly isUnlinked?: boolean;
   /** A command that asks for less, which other rules may allow. */
   readonly narrower?: string | undefined;
+  /** The client id of the agent that asked: its person may be allowed what it is denied. */
+  readonly agent?: string | undefined;
 }
 
 export type Denial = Extract<Decision, { kind: "deny" }>;
@@ -41,5 +43,6 @@ export function denied(decision: Denial, of: Of): Refusal {
     );
   const rule = decision.rule === "" ? "" : `Rule: ${decision.rule}. `;
   const canI = `can-i ${of.verb.replaceAll(" ", "-")}${of.on === undefined ? "" : ` ${of.on}`}`;
-  return refuse(decision.code, message, `${rule}Details: \`/ops ${canI}\``);
+  const as = of.agent === undefined ? "" : ` --agent ${/^[\w.:@/-]+$/.test(of.agent) ? of.agent : "CLIENT"}`;
+  return refuse(decision.code, message, `${rule}Details: \`/ops ${canI}${as}\``);
 }

@@ -1,7 +1,7 @@
 // A step that changes something becomes a request of its own: approved already, unless it goes beyond what people approved.
 
 import { haltedNow } from "../../approvals/life-words.ts";
-import { covers } from "../../approvals/steps.ts";
+import { isEnough } from "../../approvals/steps.ts";
 import { meetingEach } from "../../approvals/strictest.ts";
 import { stepTitle } from "../../changes/procedure.ts";
 import { approvalStep } from "../../commands/runbooks/parts/step-verbs.ts";
@@ -69,7 +69,7 @@ export async function changeTurn(at: AtTurn, command: Command, undone?: Changed)
   if (isRefusal(beyond)) return afterRefusal(at, beyond);
   const met = at.approved.requirement;
   const asked = decision.kind === "approvals" ? decision.requirement : null;
-  const why = beyond ?? (asked === null || covers(met, asked) ? null : "The policy now asks for more approvals.");
+  const why = beyond ?? (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
   if (why === null) return open(at, planned, { ...decision, kind: "allow" }, null);
   const requirement = met !== null && asked !== null ? meetingEach(met, asked) : (met ?? asked);
   if (requirement === null) return stepFailed(`${why} Request the run again to accept that.`);
