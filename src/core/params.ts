@@ -24,7 +24,7 @@ export interface Param<T> {
   readonly isProse?: true;
   /** For `rest`: KEY=VALUE words. A value with a space keeps its quotes, so that it is never taken for two. */
   readonly isPairs?: true;
-  /** For a word: it is taken only where it is the only word, and right. Other words are too many, as if there were no such parameter. */
+  /** For a word: taken, as `read` spells it, only where it is the only word and right. Any other words are too many. */
   readonly isAlone?: true;
   /** For a flag: a first word that looks so is its value. */
   readonly bare?: RegExp;

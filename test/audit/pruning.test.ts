@@ -371,6 +371,29 @@ test("what is alive is kept: open and young requests, living grants, due reviews
   );
 });
 
+test("a halt of agents stays through pruning, with its request and record until it ends", async (t) => {
+  const place = pruningPlace(t);
+  const { store, pruner, append } = await place.start();
+  const halt = { by: "ana", at: 1, reason: "a loop", of: "agents" };
+  const changes = [{ kind: "setting", setting: "agents-halted", before: null, after: halt }] as const;
+  const ended = { state: "done", createdAt: place.clock.now(), endedAt: place.clock.now() + 1 } as const;
+  await store.transact(async (tx) => {
+    await tx.requests.insert(sampleRequest({ ...ended, plan: { ...sampleRequest().plan, changes } }));
+    await tx.settings.set("agents-halted", halt);
+  });
+  await append([{ code: "setting.changed", details: { setting: "agents-halted" } }, {}]);
+  place.clock.set(place.clock.now() + 31 * dayMs);
+  await append([{}]);
+  const pruned = async () => {
+    const done = await pruner.prune(neverAborted);
+    return done.kind === "pruned" ? [done.records, done.requests] : done;
+  };
+  assert.deepEqual(await pruned(), [1, 0]);
+  assert.deepEqual(await store.settings.get("agents-halted"), halt);
+  await store.transact((tx) => tx.settings.set("agents-halted", null));
+  assert.deepEqual(await pruned(), [1, 1]);
+});
+
 /** Records 12 to 18. */
 const keptAlways: readonly Partial<AuditEvent>[] = [
   { code: "checkpoint.refused", outcome: "failed", details: { says: "no" } },

@@ -52,6 +52,13 @@ async function planned(...argv: readonly string[]) {
   return { code: ran.code, json: JSON.parse(ran.out), err: ran.err };
 }
 
+test("--agent asks as an agent, which this configuration does not let in", async () => {
+  const asked = ["scale", "staging:shop/cart", "5", "--as", "U0ANA0001"];
+  const { code, out } = await plan(...asked, "--agent", "claude-code");
+  assert.deepEqual([code, (await plan(...asked)).code], [1, 0]);
+  assert.match(out, /Agents are not allowed here/);
+});
+
 test("what needs approvals exits with 0, says which, and changes nothing", async () => {
   const { code, json } = await planned("scale", "production:shop/cart", "5", "--as", "U0ANA0001");
   assert.equal(code, 0);

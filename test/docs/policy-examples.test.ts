@@ -48,9 +48,19 @@ audit: { checkpoints: /mnt/checkpoints }
 onCall: { schedules: [{ name: payments, static: { members: [U024BE7LH], zone: UTC, first: "2026-01-05" } }] }
 `;
 
+const withSignIn = `${rest.replaceAll(/environment: \w+/g, '$&, impersonation: { user: { claim: sub, prefix: "oidc:" } }')}
+identity:
+  baseUrl: https://ops.example.com
+  provider: { title: Acme, issuer: https://id.example.com, clientId: countersign }
+  slack: { clientId: "1.2" }
+`;
+
 function policyOf(recipe: string): Policy {
   const yaml = /^```yaml\n(.*?)^```/ms.exec(recipe)?.[1] ?? assert.fail("no YAML");
-  const config = loadConfig(yaml + rest, "recipe", { ...verbNames, check: checkPolicy });
+  const config = loadConfig(yaml + (/^agents:/m.test(yaml) ? withSignIn : rest), "recipe", {
+    ...verbNames,
+    check: checkPolicy,
+  });
   if (isConfigErrors(config)) return assert.fail(renderConfigErrors(config));
   return config.policy;
 }
@@ -72,7 +82,7 @@ function cellsOf(line: string): readonly string[] {
     .map((cell) => cell.trim());
 }
 
-function questionOf(row: Row, { groups }: Policy): Question {
+function questionOf(row: Row, { groups, agents }: Policy): Question {
   const action = verbs.get(row.verb) ?? assert.fail(`no verb ${row.verb}`);
   const also = new Map(
     row.also
@@ -103,7 +113,8 @@ function questionOf(row: Row, { groups }: Policy): Question {
         .split(",")
         .filter((name) => name !== "")
         .map(asGroupName),
-      assurance: assurances.find((one) => one === also.get("assurance")) ?? "directory",
+      assurance:
+        assurances.find((one) => one === also.get("assurance")) ?? (agents === undefined ? "directory" : "linked"),
       subject: also.get("subject") ?? null,
       ...(also.has("agent") ? { agent: also.get("agent") ?? "" } : {}),
       ...(also.get("onCall") === "unknown" ? {} : { onCall: names("onCall") }),

@@ -3,7 +3,7 @@ import { defineChange } from "../../core/action.ts";
 import { haltWords } from "../../core/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { draft } from "../parts/change.ts";
-import { halts, onlyAgents, settleOnly } from "./parts/halted.ts";
+import { halts, onlyAgents } from "./parts/halted.ts";
 
 const ofAll = {
   setting: "halted",
@@ -26,7 +26,6 @@ export const halt = defineChange({
   examples: ["halt because the deploy bot is looping", "halt agents because one of them is looping"],
   params: { only: onlyAgents("stop only agents and what they proposed") },
   needs: ["requests"],
-  settle: settleOnly,
   observe: halts,
   decide: (now, { only }, asking) => {
     const halted = only === undefined ? now.halted : now.agents;

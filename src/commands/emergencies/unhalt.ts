@@ -3,7 +3,7 @@ import { defineChange } from "../../core/action.ts";
 import { type Halt, type HaltSetting, haltWords } from "../../core/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { draft } from "../parts/change.ts";
-import { halts, onlyAgents, settleOnly } from "./parts/halted.ts";
+import { halts, onlyAgents } from "./parts/halted.ts";
 
 const ofAll = {
   setting: "halted",
@@ -28,7 +28,6 @@ export const unhalt = defineChange({
   examples: ["unhalt because the loop is fixed", "unhalt agents because the loop is fixed"],
   params: { only: onlyAgents("end the halt of agents") },
   needs: ["requests"],
-  settle: settleOnly,
   observe: halts,
   decide: (now, { only }) => {
     const [halted, otherHalt] = only === undefined ? [now.halted, now.agents] : [now.agents, now.halted];

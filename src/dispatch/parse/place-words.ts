@@ -32,7 +32,10 @@ export function placeWords(
           .join(" ");
       continue;
     }
-    if (param.isAlone === true && (left.length !== 1 || isRefusal(param.read(left[0])))) continue;
+    if (param.isAlone === true) {
+      if (left.length === 1 && !isRefusal(param.read(left[0]))) typed[key] = String(param.read(left.shift()));
+      continue;
+    }
     const word = param.place === "target" ? takeTarget(left, needed) : left.shift();
     if (word !== undefined) typed[key] = word;
   }

@@ -1,5 +1,4 @@
 // What `halt` and `unhalt` share: the word `agents`, and which halts hold.
-import type { Typed } from "../../../core/action.ts";
 import type { Halt } from "../../../core/halt.ts";
 import { optionalWordOf, type Param } from "../../../core/params.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -10,11 +9,6 @@ export function onlyAgents(summary: string): Param<"agents" | undefined> {
   const read = (text: string) =>
     /^agents?$/i.test(text) ? "agents" : refuse("bad-argument", `“${text}” is not “agents”.`, "Leave it out.");
   return { ...optionalWordOf<"agents">({ usage: "agents", summary }, read), isAlone: true };
-}
-
-/** One spelling, for rules about `args.only`. */
-export function settleOnly(typed: Typed): Typed {
-  return typed.only === undefined ? typed : { ...typed, only: "agents" };
 }
 
 export interface Halts {

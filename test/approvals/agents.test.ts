@@ -1,0 +1,217 @@
+// What a configuration says about agents: how it is read and checked, and asked from the command line.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { mayBreak } from "../../src/approvals/break-glass.ts";
+import { checkPolicy } from "../../src/approvals/check.ts";
+import { step } from "../../src/approvals/life.ts";
+import { ciNeeded } from "../../src/approvals/match-ci.ts";
+import { mayEver } from "../../src/approvals/may-ever.ts";
+import { needWords } from "../../src/approvals/needed.ts";
+import { decidePolicy } from "../../src/approvals/policy.ts";
+import { recordedQuestion } from "../../src/approvals/recorded-question.ts";
+import { Replaying } from "../../src/approvals/replay.ts";
+import { withVotesOf } from "../../src/approvals/steps.ts";
+import { verbNames } from "../../src/commands/index.ts";
+import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
+import { renderConfigErrors } from "../../src/config/problem.ts";
+import type { AuditRecord } from "../../src/core/audit.ts";
+import type { Config } from "../../src/core/config.ts";
+import type { Decision, Policy, Question } from "../../src/core/policy.ts";
+import type { Under } from "../../src/core/request.ts";
+import { runCli } from "../cli/capture.ts";
+import { written } from "../support/written.ts";
+import {
+  codeOf,
+  makePerson,
+  makePlace,
+  makePolicy,
+  makeQuestion,
+  makeRequirement,
+  makeRule,
+  opened,
+  start,
+  votes,
+} from "./make.ts";
+
+const section = "agents: { approvers: leads, clients: [{ id: claude-code, title: Claude Code }] }";
+const free = "{ name: free, allow: true }";
+const textOf = (rules: readonly string[], more = section) => `
+clusters: [{ name: prod, environment: production, impersonation: { user: { claim: sub, prefix: "oidc:" } } }]
+channels: { approvals: "#approvals", audit: "#audit" }
+audit: { checkpoints: /mnt/checkpoints }
+identity:
+  baseUrl: https://ops.example.com
+  provider: { title: Acme, issuer: https://id.example.com, clientId: countersign }
+  slack: { clientId: "1.2" }
+groups: [{ name: leads, members: [U01, U02] }, { name: platform, members: [U03, U04, U05] }, { name: solo, members: [U06] }]
+${more}
+policy:
+  defaults: { expiresIn: 3h }
+  rules: [${rules.join(", ")}]
+`;
+
+function load(rules: readonly string[], more?: string): Config | string {
+  const config = loadConfig(textOf(rules, more), "test", { ...verbNames, check: checkPolicy });
+  return isConfigErrors(config) ? renderConfigErrors(config) : config;
+}
+
+function policyOf(rules: readonly string[], more?: string): Policy {
+  const config = load(rules, more);
+  return typeof config === "string" ? assert.fail(config) : config.policy;
+}
+
+function said(rules: readonly string[], more?: string): string {
+  const config = load(rules, more);
+  return typeof config === "string" ? `error: ${config}` : (config.warnings ?? []).join("\n");
+}
+
+const asked = (agent: string | null, more: Partial<Question> = {}) =>
+  makeQuestion({ who: { userId: "U9", groups: [], assurance: "linked", ...(agent && { agent }) }, ...more });
+const short = (decision: Decision) =>
+  decision.kind === "approvals"
+    ? needWords(decision.requirement.need)
+    : decision.kind === "deny"
+      ? decision.rule || decision.code
+      : "allowed";
+const twoOfPlatform = "approvals: { count: 2, from: platform }";
+
+test("rules match any agent, named clients or people, in words and in CEL", () => {
+  for (const [when, expected] of [
+    ["agent: true", ["allowed", "no", "no"]],
+    ["agent: claude-code", ["allowed", "no", "1 of leads"]],
+    ['agent: [other, "claude-*"]', ["allowed", "no", "1 of leads"]],
+    ["agent: false", ["no", "no", "no"]],
+    ["if: who.agent", ["allowed", "no", "no"]],
+    [`if: 'who.client == "cursor"'`, ["allowed", "1 of leads", "no"]],
+  ] as const) {
+    const policy = policyOf([free, `{ name: "no", when: { ${when} }, deny: Not so }`]);
+    const decided = [null, "claude-code", "cursor"].map((agent) => short(decidePolicy(policy, asked(agent))));
+    assert.deepEqual(decided, expected, when);
+  }
+});
+
+test("the built-in rule has the policy's defaults, and a rule that replaces its person's adds to it", () => {
+  const decision = decidePolicy(policyOf([free]), asked("cursor"));
+  assert.ok(decision.kind === "approvals");
+  assert.deepEqual([decision.rules, decision.requirement.expiresInMs], [["built-in:agents"], 3 * 3_600_000]);
+  const lax = "{ name: lax, when: { agent: true }, approvals: { count: 1, from: leads }, replaces: two }";
+  const replaced = decidePolicy(
+    policyOf([`{ name: two, when: { actions: change }, ${twoOfPlatform} }`, lax]),
+    asked("cursor"),
+  );
+  assert.match(short(replaced), /1 of leads.*2 of platform/);
+  assert.match(replaced.because.find(({ rule }) => rule === "two")?.says ?? "", /^counts for the person/);
+});
+
+test("each step needs what it would need alone, and a run that was approved does not ask again for the built-in rule", () => {
+  const policy = policyOf([free, `{ name: two, when: { verbs: rollback }, ${twoOfPlatform} }`]);
+  const run = (...verbs: string[]) =>
+    decidePolicy(
+      policy,
+      asked("cursor", { verb: "run runbook", steps: verbs.map((verb) => ({ ...makeQuestion({ verb }), step: verb })) }),
+    );
+  assert.equal(short(run("rollback")), "2 of platform");
+  assert.match(short(run("rollback", "restart")), /2 of platform.*1 of leads/);
+  assert.match(JSON.stringify(run("restart", "freeze")), /Step “freeze”: An agent can't use “freeze”/);
+  const under = (count: number) => ({ met: makeRequirement(votes(count, "platform")) }) as Under;
+  assert.equal(withVotesOf(under(1), decidePolicy(policy, asked("cursor", { verb: "restart" }))).kind, "allow");
+  assert.equal(withVotesOf(under(1), decidePolicy(policy, asked("cursor"))).kind, "approvals");
+});
+
+test("a denial of logs to agents is told although their person only lacks a rule, since diagnose goes by that", () => {
+  const policy = policyOf([
+    "{ name: looks, when: { verbs: diagnose }, allow: true }",
+    "{ name: secret, when: { agent: true, verbs: logs }, deny: No }",
+  ]);
+  assert.equal(short(decidePolicy(policy, asked("cursor", { verb: "logs", verbKind: "read" }))), "secret");
+  const ana = { ...makePerson("ana"), assurance: "linked" } as const;
+  const denying = policyOf([free, "{ name: secret, when: { agent: true, verbs: logs }, deny: No }"]);
+  const people = [ana, { ...ana, agent: { client: "cursor", title: "Cursor" } }];
+  assert.deepEqual(
+    people.map((one) => mayEver(denying, "logs", "read", one)),
+    [true, false],
+  );
+});
+
+test("the CI result that its person's rule needs is fetched for an agent", () => {
+  const ci = { workflow: "acme/shop/ci.yml", is: "passed" } as const;
+  assert.deepEqual(
+    ciNeeded(makePolicy([makeRule("green", { agent: false, ci }, { kind: "allow" })]), asked("cursor")),
+    [ci],
+  );
+});
+
+test("loading names what is wrong about agents, and warns of what has no effect", () => {
+  const rule = (when: string, effect = "deny: No") => [free, `{ name: r, when: { ${when} }, ${effect} }`];
+  assert.match(said([free], "agents: { approvers: lead }"), /^error: .*agents.approvers.*no group “lead”.*leads/s);
+  assert.match(said([free], "agents: { approvers: solo }"), /^(?!error).*When U06 asks, nobody could/);
+  assert.match(said(rule("agent: yes")), /^error: .*“yes” is no client id/s);
+  assert.match(said(rule("agent: Claude Code")), /no client id “Claude Code” in agents.clients.*claude-code/);
+  assert.match(said(rule("agent: true"), ""), /never matches: without the section “agents”/);
+  assert.match(said(rule("agent: false, verbs: delete")), /what stops a person stops their agent too/);
+  assert.match(said(rule("agent: true, actions: change", "allow: true")), /This rule has no effect/);
+  assert.match(said(rule("if: beneficiary.agent")), /^error: /);
+  assert.equal(said(rule("if: who.agent")), "");
+  const only = "{ name: some, when: { agent: true, verbs: restart }, allow: true }";
+  assert.equal(
+    said(["{ name: people, when: { agent: false }, allow: true }", only]),
+    "",
+    "it is what lets agents restart",
+  );
+});
+
+test("Guarantee (agents): break-glass never starts what an agent proposed", () => {
+  const by = makePerson("asker", ["platform"]);
+  const own = opened(makeRequirement(votes(1, "leads")), [makePerson("ben", ["leads"])]);
+  const request = {
+    ...own,
+    state: "pending",
+    requester: { ...own.requester, agent: { client: "c", title: "C" } },
+  } as const;
+  const { breakGlass } = policyOf(
+    [free],
+    `${section}\nbreakglass: { groups: platform, notifyChannels: "#x", review: { group: platform } }`,
+  );
+  const refused = mayBreak(breakGlass, {
+    request,
+    by: { ...by, assurance: "linked-step-up" },
+    question: makeQuestion(),
+  });
+  assert.match(`${refused?.message} ${refused?.hint}`, /an agent proposed\. Type the command yourself/);
+  const event = {
+    kind: "break-glass",
+    by,
+    reason: "down",
+    version: 1,
+    digest: own.plan.digest,
+    throughFreezes: false,
+    startWithinMs: 1,
+  } as const;
+  const context = { now: start, standings: new Map(), halted: false };
+  assert.equal(codeOf(step(request, event, context)), "breakglass-forbidden");
+  assert.equal(codeOf(step({ ...own, state: "pending" }, event, context)), "not refused");
+});
+
+test("a replay asks as the agent that asked", () => {
+  const replaying = new Replaying(policyOf([free, "{ name: r, when: { agent: true, namespaces: data }, deny: No }"]));
+  for (const namespace of ["shop", "data"]) {
+    const question = recordedQuestion(asked("cursor", { places: [makePlace({ namespace })] }));
+    replaying.take({ code: "request.created", details: { needs: "1 of leads", question } } as unknown as AuditRecord);
+  }
+  assert.deepEqual(
+    replaying.result().differing.map(({ now }) => now),
+    ["refused"],
+  );
+});
+
+test("cases and policy why ask as an agent", async (t) => {
+  const config = written(t, "countersign.yaml", textOf([free]));
+  const given = "command: restart prod:shop/deployment/checkout";
+  const cases = `cases:
+  - { name: person, given: { ${given} }, expect: allow }
+  - { name: agent, given: { ${given}, agent: cursor }, expect: { approvals: { need: 1 of leads, rules: "built-in:agents" } } }`;
+  const tested = await runCli(["policy", "test", written(t, "cases.yaml", cases), "--config", config]);
+  assert.match(tested.out + tested.err, /^All 2 cases are as expected/);
+  const why = await runCli(["policy", "why", "restart", "--on", "prod:shop/", "--agent", "cursor", "--config", config]);
+  assert.match(why.out, /^Needs 1 approval from leads: rule built-in:agents\.\n✓ built-in:agents asks for an approval/);
+});
