@@ -1,12 +1,16 @@
 // What a configuration says about agents: how it is read and checked, and asked from the command line.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mayBreak } from "../../src/approvals/break-glass.ts";
 import { checkPolicy } from "../../src/approvals/check.ts";
+import { waitingFor } from "../../src/approvals/eligible.ts";
+import { standingOf } from "../../src/approvals/events.ts";
 import { step } from "../../src/approvals/life.ts";
 import { ciNeeded } from "../../src/approvals/match-ci.ts";
 import { mayEver } from "../../src/approvals/may-ever.ts";
 import { needWords } from "../../src/approvals/needed.ts";
+import { openRequest } from "../../src/approvals/open-request.ts";
 import { decidePolicy } from "../../src/approvals/policy.ts";
 import { recordedQuestion } from "../../src/approvals/recorded-question.ts";
 import { Replaying } from "../../src/approvals/replay.ts";
@@ -16,18 +20,21 @@ import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { AuditRecord } from "../../src/core/audit.ts";
 import type { Config } from "../../src/core/config.ts";
+import { refOf } from "../../src/core/person.ts";
 import type { Decision, Policy, Question } from "../../src/core/policy.ts";
 import type { Under } from "../../src/core/request.ts";
 import { runCli } from "../cli/capture.ts";
 import { written } from "../support/written.ts";
 import {
   codeOf,
+  makeOpening,
   makePerson,
   makePlace,
   makePolicy,
   makeQuestion,
   makeRequirement,
   makeRule,
+  ok,
   opened,
   start,
   votes,
@@ -190,6 +197,18 @@ test("Guarantee (agents): break-glass never starts what an agent proposed", () =
   const context = { now: start, standings: new Map(), halted: false };
   assert.equal(codeOf(step(request, event, context)), "breakglass-forbidden");
   assert.equal(codeOf(step({ ...own, state: "pending" }, event, context)), "not refused");
+});
+
+test("a second account of the agent's person is that person, and can't approve", () => {
+  const requester = { ...makePerson("asker", ["leads"]), agent: { client: "c", title: "C" } };
+  const second = { ...makePerson("second", ["leads"]), alsoKnownAs: [requester.human] };
+  const ben = makePerson("ben", ["leads"]);
+  const { request } = ok(openRequest(makeOpening(makeRequirement(votes(1, "leads")), [second, ben], { requester })));
+  const candidates = [second, ben].map((one) => ({ person: refOf(one), ...standingOf(one) }));
+  assert.deepEqual(
+    waitingFor(request, candidates).eligible.map(({ name }) => name),
+    ["ben"],
+  );
 });
 
 test("a replay asks as the agent that asked", () => {

@@ -25,5 +25,5 @@ export function whyNeverLet(
   if (mayEver(policy, verb, verbKind, atBest, system) || mayBeAskedFor(policy, verb, verbKind, atBest)) return null;
   const about = { args: {}, places: [], risks: [], dryRun: false, now: clock.now() };
   const decision = decidePolicy(policy, { ...about, verb, verbKind, who: askerOf(person) });
-  return decision.kind === "deny" ? denied(decision, { verb }) : null;
+  return decision.kind === "deny" ? denied(decision, { verb, agent: person.agent?.client }) : null;
 }

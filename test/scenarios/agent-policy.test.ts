@@ -1,0 +1,175 @@
+// An agent stays the agent for the whole life of its request, and `halt agents` stops it alone. People need nobody here.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { JsonObject } from "../../src/core/json.ts";
+import { sharedAgentTown } from "../support/agents.ts";
+import { glassSection } from "../support/glass.ts";
+import { JumpClock } from "../support/jump-clock.ts";
+import { callTool, textOf } from "../support/mcp.ts";
+import { leap, letAccount, pace, replicasOf, withRunbooks } from "../support/procedures.ts";
+import { withPolicy } from "../support/shared-town.ts";
+import { approve, cardOf, cardSays, idOf, requestIn, saysOf, tell, tellOnce, wordsOf } from "../support/talk.ts";
+import { ana, ben, dev, finn } from "../support/town.ts";
+
+const policy = `policy:
+  rules:
+    - { name: people, when: { groups: engineers }, allow: true }
+    - { name: no-logs, when: { agent: true, verbs: logs }, deny: Agents read no logs. }
+    - { name: not-cursor, when: { agent: cursor, actions: change }, deny: Cursor only reads. }
+    - { name: schedules, when: { verbs: schedule }, approvals: { count: 1, from: platform } }
+    - name: leads
+      when: { agent: true, actions: change, names: [payments, inside] }
+      approvals: { count: 1, from: payments-leads }
+`;
+const grow = {
+  steps: [
+    { name: "one", command: "scale search 3" },
+    { name: "rest", wait: "5m" },
+    { name: "two", command: "scale search 4" },
+  ],
+};
+const clock = new JumpClock();
+// No full hour comes by itself while the tests run.
+clock.jump(3_600_000 - (clock.now() % 3_600_000) + 60_000);
+const town = await sharedAgentTown({
+  config: (text) =>
+    withRunbooks({ grow })(withPolicy(policy)(text)).replace(/^ {2}approvers: .*$/m, "  approvers: platform") +
+    glassSection(),
+  bot: { clock, pace },
+});
+letAccount(town);
+
+/** The text of the tool's answer to Ana's agent. */
+async function call(name: string, args: JsonObject, client = "claude"): Promise<string> {
+  return textOf(await callTool({ url: town.mcpUrl, token: town.tokenFor(ana, { client }) }, name, args));
+}
+
+const propose = (command: string, more = {}) => call("propose_change", { command, reason: "it is slow", ...more });
+const proposed = async (command: string, more = {}) => cardOf(town, requestIn(await propose(command, more)));
+const shows = (says: RegExp) => town.slack.waitForMessage((message) => says.test(wordsOf(message)), 60_000);
+
+const hourMs = 3_600_000;
+const nextHour = () => leap(town, clock, () => hourMs - (clock.now() % hourMs));
+
+/** Typed by Ben; what its card says at the end. */
+async function done(command: string): Promise<string> {
+  const id = requestIn(await tell(town, ben, command));
+  return wordsOf(await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000));
+}
+
+test("rules about agents hold for their reads, also within diagnose, and can-i asks as one", async () => {
+  assert.match(await call("logs", { target: "shop/checkout" }), /Agents read no logs[\s\S]*can-i logs --agent claude/);
+  assert.match(await call("diagnose", { target: "shop/checkout" }), /You may not read: logs/);
+  assert.doesNotMatch(await tell(town, ana, "diagnose shop/checkout"), /You may not read: logs/);
+  assert.match(await call("propose_change", { command: "restart search", reason: "x" }, "cursor"), /Cursor only reads/);
+  assert.match(await tell(town, ana, "can-i restart search"), /Yes: restart runs at once/);
+  assert.match(
+    await tell(town, ana, "can-i restart search --agent claude"),
+    /Yes, after approval \(rule built-in:agents\)/,
+  );
+});
+
+test("Guarantee (agents): neither its person, their delegate nor break-glass approves what an agent proposed", async () => {
+  const card = await proposed("scale recommendations 3");
+  const id = idOf(card);
+  assert.match(await tell(town, ana, `why ${id}`), /It needs 1 approval from platform[\s\S]*✓ built-in:agents/);
+  await tell(town, ana, `delegate <@${dev}|dev> platform for 1h because of lunch`);
+  assert.match(await tell(town, dev, "delegations"), /platform/);
+  for (const user of [ana, dev]) {
+    await town.press(user, card, "open-approve");
+    const form = () => JSON.stringify(town.slack.openModalOf(user)?.view ?? {});
+    await town.slack.waitUntil(() => (/can't approve/.test(form()) ? true : undefined), "a refusal", 60_000);
+  }
+  assert.match(await tell(town, ana, `breakglass ${id} because it is urgent`), /can't start what an agent proposed/);
+  await approve(town, finn, card);
+  await cardSays(town, card, /is done and verified/);
+});
+
+test("Guarantee (agents): the later stage of an agent's proposal is decided as the agent's", async () => {
+  const manifest = `apiVersion: v1\nkind: Namespace\nmetadata: {name: lab}\n---
+apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata: {a: b}\n`;
+  const apiGroup = "rbac.authorization.k8s.io";
+  const role = { apiVersion: `${apiGroup}/v1`, metadata: { name: "lab" } };
+  const rules = [{ apiGroups: [""], resources: ["configmaps"], verbs: ["*"] }];
+  const subjects = [{ apiGroup, kind: "User", name: "acme:ana@acme-robotics.example" }];
+  town.cluster.objects.put({ ...role, kind: "ClusterRole", rules });
+  town.cluster.objects.put({
+    ...role,
+    kind: "ClusterRoleBinding",
+    subjects,
+    roleRef: { apiGroup, kind: "ClusterRole", name: "lab" },
+  });
+  await approve(town, finn, await proposed("apply", { manifest }));
+  const next = await town.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
+  assert.match(await tell(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
+  await tell(town, ana, `cancel ${idOf(next)}`);
+});
+
+test("a runbook that an agent proposed is approved once, and its steps wait while agents are halted", async () => {
+  const card = await proposed("run runbook grow");
+  await approve(town, finn, card);
+  await shows(/Step 2: rest/);
+  await done("halt agents because of a doubt");
+  await leap(town, clock, () => 5 * 60_000);
+  await shows(/Step 3: two[\s\S]*Agents are halted/);
+  assert.equal(replicasOf(town, "search"), 3);
+  await done("unhalt agents");
+  await shows(/All steps are done/);
+  assert.equal(replicasOf(town, "search"), 4);
+});
+
+test("Guarantee (agents): while agents are halted nothing of theirs starts, also after a restart, and people go on", async () => {
+  const card = await proposed("scale search 5");
+  await done("halt agents because one loops");
+  await approve(town, finn, card);
+  await shows(/Agents are halted since .* by ben.*one loops[\s\S]*unhalt agents/);
+  await town.reconfigure((text) => text);
+  for (const answer of [await call("status", {}), await propose("restart search")])
+    assert.match(answer, /Agents are halted/);
+  await done("scale recommendations 2");
+  assert.match(await tell(town, ben, "temporary"), /Agents are halted by ben/);
+  assert.match(await tellOnce(town, ben, "status", /^(?![\s\S]*Agents are halted)/), /unhalt agents/);
+  await town.slack.as(ben).openHome();
+  await town.slack.waitForHome(ben, (view) => JSON.stringify(view).includes("Agents are halted"));
+  await shows(/halted agents\s+\(“one loops”\)/);
+  assert.match(await tell(town, ben, "unhalt"), /Changes are not halted[\s\S]*But ben has halted agents/);
+  await done("halt because of the database");
+  assert.match(await done("unhalt"), /Agents are halted since/);
+  await done("halt because of the database again");
+  assert.match(await done("unhalt agents"), /All changes are halted since/);
+  assert.match(await tell(town, ana, `request ${idOf(card)}`), /All changes are halted/);
+  assert.equal(replicasOf(town, "search"), 4);
+  await done("unhalt");
+  await cardSays(town, card, /is done and verified/);
+  assert.equal(replicasOf(town, "search"), 5);
+});
+
+test("Guarantee (agents): an agent's schedule skips its time during a halt of agents, and never gets its person's rule", async () => {
+  const card = await proposed('schedule "scale search 6" cron 0 * * * *');
+  await approve(town, finn, card);
+  await cardSays(town, card, /is done and verified/);
+  await done("halt agents because of the night");
+  await nextHour();
+  await shows(/skipped .*Agents are halted/);
+  await done("unhalt agents");
+  await town.reconfigure((text) => text.replace("[payments, inside]", "[payments, search]"));
+  await nextHour();
+  const step = await town.card(({ text }) => text.includes("to 6 replicas waits"));
+  assert.match(wordsOf(step), /payments-leads/);
+  assert.equal(replicasOf(town, "search"), 5);
+  await tell(town, ana, `unschedule ${idOf(card)}`);
+});
+
+test("a freeze holds for agents, and what waits never starts once agents are no longer configured", async () => {
+  const card = await proposed("scale recommendations 7");
+  await done("freeze production/data for 1h because of a migration");
+  assert.match(await propose("restart data/etl"), /blocked by a freeze/);
+  await town.reconfigure((text) => text.replace(/^agents:.*\n(?: .*\n)*/m, ""));
+  await approve(town, finn, card);
+  await shows(/Agents are not allowed here/);
+  assert.notEqual(replicasOf(town, "recommendations"), 7);
+  assert.deepEqual(
+    town.faults.filter((line) => line.startsWith("error")),
+    [],
+  );
+});
