@@ -23,6 +23,7 @@ import type { Dispatch } from "./dispatch/dispatch.ts";
 import { guardedStore } from "./dispatch/privacy/guarded-store.ts";
 import { connectSlack } from "./integrations/slack/connect.ts";
 import type { Pace } from "./integrations/slack/outbox/pace.ts";
+import { serviceRoutes } from "./main/approval-service.ts";
 import { type Base, makeBell, type Secrets } from "./main/base.ts";
 import { jumpRefusal, watchTheClock } from "./main/clock-watch.ts";
 import { makeClosing } from "./main/closing.ts";
@@ -239,6 +240,7 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
       ...admissionRoutes(dispatch.handling.deps),
       webhookRoute(base, dispatch),
       deploymentRoute(dispatch),
+      ...serviceRoutes(base, dispatch),
     ],
     base.log,
   );

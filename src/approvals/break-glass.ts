@@ -7,6 +7,7 @@ import { procedureIn, settingChanges } from "../core/plan.ts";
 import type { Question } from "../core/policy.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Request } from "../core/request.ts";
+import { statementIn } from "../core/statement.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
 
@@ -27,6 +28,7 @@ export function mayBreak(rule: BreakGlass | undefined, { request, by, question }
       "Type the urgent command itself, and use break-glass on that.",
     );
   if (request.plan.drill !== undefined) return neverADrill();
+  if (statementIn(request.plan) !== undefined) return neverAStatement();
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
   return mayUse(rule, by) ?? (isPolicy ? neverThePolicy() : reaches(rule, question, request.plan.title));
 }
@@ -37,6 +39,10 @@ export function notSetUp(): Refusal {
 
 export function neverADrill(): Refusal {
   return forbidden("A drill is no emergency, so break-glass can't start it.", "Wait for its approvals.");
+}
+
+export function neverAStatement(): Refusal {
+  return forbidden("A statement says that people approved, so break-glass can't sign one.", "Wait for its approvals.");
 }
 
 export function neverThePolicy(): Refusal {

@@ -1,11 +1,13 @@
 // May somebody use break-glass, for all that is said of the request? What `breakglass` itself, `can-i`, `why` and cases are told.
+
 import type { BreakGlass } from "../core/break-glass.ts";
 import { drillVerb } from "../core/drill.ts";
 import { scopeWords } from "../core/freezes.ts";
 import { readDuration } from "../core/params.ts";
 import type { Because, Decision, Match, Question } from "../core/policy.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { mayUse, neverADrill, neverThePolicy, notSetUp, reaches, tooLong } from "./break-glass.ts";
+import { statementVerb } from "../core/statement.ts";
+import { mayUse, neverADrill, neverAStatement, neverThePolicy, notSetUp, reaches, tooLong } from "./break-glass.ts";
 
 const name = "breakglass";
 
@@ -33,6 +35,7 @@ function refused(rule: BreakGlass | undefined, question: Question): Refusal | nu
   if (forbidden !== null) return forbidden;
   if (waiting === "policy apply") return neverThePolicy();
   if (waiting === drillVerb) return neverADrill();
+  if (waiting === statementVerb) return neverAStatement();
   const length = waiting === "grant" || waiting === "extend" ? lengthOf(args.for) : null;
   return (
     (length === null ? null : tooLong(rule, `It gives access for ${args.for ?? "a time"}`, length)) ??

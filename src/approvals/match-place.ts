@@ -2,6 +2,7 @@
 
 import type { Match, Place } from "../core/policy.ts";
 import { namesVerbsOf } from "../core/rule-verbs.ts";
+import { approvalService } from "../core/statement.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { fits, fitsAny } from "./glob.ts";
 
@@ -42,6 +43,9 @@ function systemConditions(
   const given = kind === "membership" ? cluster : system;
   if (wanted !== undefined && keptIn !== undefined && fitsAny(wanted, keptIn))
     return [asks("system", keptIn, wanted, "open")];
+  // A star in an older rule was not written with callers in mind.
+  if (system === approvalService && fitsAny(wanted ?? [], system) && !wanted?.includes(system))
+    return [{ says: `system: ${system}; the rule names it only by a star`, holds: "open" }];
   if (kind !== "membership" && system !== undefined && fitsAny(wanted ?? [], system) && !namesVerbsOf(system, verbs))
     return [{ says: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
   if (wanted !== undefined)

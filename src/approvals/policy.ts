@@ -118,6 +118,7 @@ const alwaysCountersigned: ReadonlySet<string> = new Set([
   "schedule",
   "window open",
   "access review start",
+  "statement",
 ]);
 
 /** What is answered or done at once cannot wait for votes; to answer it without them would be to forget the rule. */

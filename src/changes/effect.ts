@@ -4,10 +4,12 @@ import { canonicalJson } from "../core/digest.ts";
 import { isJsonObject, type Json } from "../core/json.ts";
 import { membershipIn, namedGoal } from "../core/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/plan.ts";
+import { isStatement } from "../core/statement.ts";
 import { visible } from "../core/visible.ts";
 import { tagOf } from "../kubernetes/redact.ts";
 import { textDiff } from "../kubernetes/text-diff.ts";
 import { membershipView } from "./membership.ts";
+import { statementView } from "./statement.ts";
 import type { ChangeView } from "./view.ts";
 import { briefValue, valueText } from "./words.ts";
 
@@ -63,6 +65,7 @@ export function effectView(change: EffectChange): EffectView {
       return { ...shown, identity, unshown: tagOf(Buffer.from(key), name, Buffer.from(canonicalJson(unshown))) };
     },
     risks: () => [],
+    ...(isStatement(change) && statementView(change)),
   };
 }
 

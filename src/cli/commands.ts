@@ -86,6 +86,14 @@ export const cliCommands: readonly CliCommand[] = [
     load: async () => (await import("./audit.ts")).audit,
   },
   {
+    name: "approval",
+    usage:
+      "countersign approval ask --url URL --action NAME --title TEXT --who PERSON --risk low|medium|high [--parameters FILE]\n  [--digest sha256:HEX] [--reason TEXT] [--author PERSON]… [--idempotency-key KEY] [--keys FILE]… [--timeout 30m]\ncountersign approval verify FILE --keys FILE… --caller NAME --action NAME [--parameters FILE] [--digest sha256:HEX]\n  [--issuer URL] [--at TIME]\ncountersign approval verify FILE --keys FILE… --any-action [--at TIME]",
+    summary: "ask the approval service and wait, or check its statement offline",
+    help: "ask needs the caller's token in COUNTERSIGN_CALLER_TOKEN. It waits for the decision, checks the statement and prints it. At its\ntimeout, and when it is stopped, it withdraws the request. verify needs only the public keys, and --parameters or --digest; it prints\nthe claims. FILE may be - for the standard input. Both exit with 0 for a valid approval, with 3 for a signed denial, expiry,\nwithdrawal or failure, and with 1 for anything else. See docs/approval-service.md.",
+    load: async () => (await import("./approval.ts")).approval,
+  },
+  {
     name: "reaper",
     usage:
       "countersign reaper [--kubeconfig FILE [--context NAME]] [--namespace countersign-grants] [--every 10s] [--longest 30d] [--once] [--port 8081] [--host ADDRESS]",

@@ -20,6 +20,7 @@ import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { checkAccepted } from "./doctor/accepted.ts";
 import { checkAccounts } from "./doctor/accounts.ts";
 import { checkArchive } from "./doctor/archive.ts";
+import { checkCallers } from "./doctor/callers.ts";
 import { checkChanges } from "./doctor/changes.ts";
 import { checkChannels } from "./doctor/channels.ts";
 import { checkCheckpoints } from "./doctor/checkpoints.ts";
@@ -110,6 +111,7 @@ const checks: readonly (readonly [string, Check])[] = [
   ["sign-in", checkIdentity],
   ["outside systems", checkSystems],
   ["alert webhook", checkWebhook],
+  ["approval service", checkCallers],
   ["clusters", checkClusters],
   ["rights", checkRights],
   ["ends of grants", checkGrantEnds],

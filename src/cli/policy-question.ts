@@ -2,7 +2,7 @@
 import { supposedProblems } from "../approvals/check-supposed.ts";
 import { supposedIncidents } from "../approvals/supposed-incident.ts";
 import { supposedAsker } from "../approvals/supposed-person.ts";
-import { verbNames, verbs } from "../commands/index.ts";
+import { ruledVerbs, verbNames, verbs } from "../commands/index.ts";
 import { policyFacts } from "../config/load.ts";
 import type { Config } from "../core/config.ts";
 import type { Question } from "../core/policy.ts";
@@ -21,7 +21,7 @@ export function questionFor(config: Config, given: Supposition): Question {
   // Whoever is described without a name is not who asks.
   const beneficiary = described === undefined ? named : { userId: "somebody-else", ...named, ...described };
   const question = suppose(
-    { verbs, access: config.access, environmentOf },
+    { verbs: ruledVerbs, access: config.access, environmentOf },
     {
       ...asked,
       who: supposedAsker(people, who),

@@ -1,6 +1,7 @@
 // All verbs: these lists are the list of the bot's powers.
 
 import type { AnyAction } from "../core/action.ts";
+import { approvalService } from "../core/statement.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";
 import { accessReviewVerbs } from "./access-reviews/index.ts";
@@ -24,6 +25,7 @@ import { rolloutVerbs } from "./rollouts/index.ts";
 import { runbookVerbs } from "./runbooks/index.ts";
 import { secretVerbs } from "./secrets/index.ts";
 import { sparkVerbs } from "./spark/index.ts";
+import { statement } from "./statement.ts";
 import { trafficVerbs } from "./traffic/index.ts";
 import { upgradeVerbs } from "./upgrades/index.ts";
 
@@ -70,14 +72,18 @@ const all = verbGroups.flatMap((group) => group.verbs);
 /** What people type → action. */
 export const verbs: ReadonlyMap<string, AnyAction> = new Map(all.map((action) => [action.name, action]));
 
+/** Those, and what only callers of the approval service ask for: all that rules can be about. */
+export const ruledVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statement.name, statement]]);
+const ruled = [...ruledVerbs.values()];
+
 /** The names of all verbs, and of those that ask for a change: what a policy is checked against. */
 export const verbNames = {
-  verbs: all.map(({ name }) => name),
-  systems: [...new Set(systems.map(({ name }) => name))],
+  verbs: ruled.map(({ name }) => name),
+  systems: [...new Set(systems.map(({ name }) => name)), approvalService],
   sections,
-  changing: all.filter(({ kind }) => kind === "change").map(({ name }) => name),
+  changing: ruled.filter(({ kind }) => kind === "change").map(({ name }) => name),
   params: Object.fromEntries(
-    all.map(({ name, params }) => [
+    ruled.map(({ name, params }) => [
       name,
       Object.entries(params).flatMap(([key, { place }]) => (place === "document" || place === "field" ? [] : [key])),
     ]),

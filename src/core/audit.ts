@@ -16,6 +16,7 @@ export const auditCodes = {
     "The configuration file holds another policy than the one in force; it rules once it is countersigned.",
   "read.batch": "Reads that were answered or refused since the last such record.",
   "deployment.rejected": "The bot rejects a waiting deployment that was not approved.",
+  "statement.issued": "The bot signed the decision on a request of the approval service.",
   "report.posted": "The bot typed a command by itself, as an account, and posted the answer.",
   "run.started": "A run of a runbook or a schedule began.",
   "run.step": "A step of a run ended.",

@@ -4,6 +4,7 @@ import { pipelineSystem } from "./ci.ts";
 import { canonicalJson } from "./digest.ts";
 import type { JsonObject } from "./json.ts";
 import { at, listAt } from "./json.ts";
+import { approvalService } from "./statement.ts";
 
 /** `["identity", "policy"]`: by name. */
 export function differingSections(before: JsonObject, after: JsonObject): readonly string[] {
@@ -22,6 +23,7 @@ export function startParts(source: JsonObject): JsonObject {
   return {
     ...Object.fromEntries(whole),
     ...(hasGithubWebhook(source) && { [pipelineSystem]: { webhook: true } }),
+    ...(source[approvalService] !== undefined && { [approvalService]: true }),
     incidents: { alerts: at(source, "incidents", "alerts") !== undefined },
   };
 }

@@ -67,6 +67,8 @@ export const refusalCodes = {
   "incident-over": "The incident is resolved or merged.",
   "private-incident": "Only the members of the incident's channel can see or change it.",
   "no-such-system": "No such outside system is configured.",
+  "no-such-caller": "The token belongs to no caller of the approval service.",
+  "key-used": "The idempotency key belongs to a request with another body.",
   // Temporary access
   "no-such-role": "No role has that name.",
   "no-such-grant": "There is no such grant.",

@@ -1,4 +1,5 @@
 // A request: the stored record of one asked-for change, its votes and its end.
+
 import type { BrokenGlass } from "./break-glass.ts";
 import type { Digest } from "./digest.ts";
 import type { HumanId, Nonce, RequestId } from "./ids.ts";
@@ -6,6 +7,7 @@ import type { Powers } from "./incident-powers.ts";
 import type { Assurance, PersonRef } from "./person.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { Requirement } from "./policy.ts";
+import type { Statement } from "./statement.ts";
 
 export const requestStates = [
   "planned", // recorded, card not yet posted: no vote counts
@@ -170,6 +172,8 @@ export interface Request {
   readonly askedIn: Thread;
   readonly card: Thread;
   readonly execution: Execution | null;
+  /** Of a request of the approval service, once it is decided. */
+  readonly statement?: Statement;
   /** Absent until somebody is asked. */
   readonly asked?: Asked;
   /** Absent while nobody looks. */

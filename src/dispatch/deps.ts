@@ -22,6 +22,7 @@ import type { PolicyFile } from "../core/ports/policy-file.ts";
 import type { AuditView } from "../core/ports/requests.ts";
 import type { Rooms } from "../core/ports/rooms.ts";
 import type { Spans } from "../core/ports/spans.ts";
+import type { Statements } from "../core/ports/statements.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { VoteInput } from "../core/ports/surface.ts";
 import type { Systems } from "../core/ports/systems.ts";
@@ -64,6 +65,8 @@ export interface Deps {
   readonly accessTargets: AccessTargets;
   /** Changes in outside systems, besides memberships. */
   readonly effects: Effects;
+  /** The approval service's callers and keys. Absent where nothing can call it. */
+  readonly statements?: Statements;
   /** More that ends by itself, for `temp`. */
   readonly temporary?: readonly (() => Promise<readonly TemporaryThing[]>)[];
   /** Channel ids, resolved from the config's names at start. */

@@ -46,6 +46,7 @@ import { home } from "./request/home.ts";
 import { endWithoutGroups } from "./request/lost-groups.ts";
 import { tellOthers } from "./request/telling.ts";
 import { transition } from "./request/transition.ts";
+import { callBack } from "./statements/callback.ts";
 import { advanceTimed } from "./timed/job.ts";
 import { openVote, vote } from "./vote/vote.ts";
 import { advanceWindow } from "./windows/job.ts";
@@ -264,6 +265,7 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
     tell: (job) => tellOthers(deps, job),
     mark: (job, signal) => markChange(deps, job, signal),
     deployments: (job, signal) => lookAtDeployments(handling, job, signal),
+    callback: (job, signal) => callBack(deps, job, signal),
     report: (job, signal) => runReport(handling, job, signal),
     run: (job, signal) => advanceRun(handling, job, signal),
     incident: (job) => incidentJob(handling, job),

@@ -19,7 +19,8 @@ export interface KeysOf {
 
 /** What a new one in its place costs. */
 const costs: Readonly<Record<KeyName, string>> = {
-  "requests.key": "with a new one, requests, sign-ins and tokens that wait with secret values can't be read any more",
+  "requests.key":
+    "with a new one, requests, sign-ins and tokens that wait with secret values can't be read any more, and statements get new keys",
   "secret-tags.key": "with a new one, votes on plans that hold Secrets no longer count",
   "audit.pem": "with a new one, nothing is changed until a person also accepts that another key signs the audit log",
 };

@@ -1,5 +1,6 @@
 // The outside systems that the bot knows: a folder each, and a line here.
 
+import { serviceSection } from "../statements/section.ts";
 import { alertmanager } from "./alertmanager/index.ts";
 import { dataos, dataosResources } from "./dataos/index.ts";
 import { elasticsearch } from "./elasticsearch/index.ts";
@@ -34,5 +35,8 @@ export const systems: readonly ListedSystem[] = [
   operators,
 ];
 
-/** Of the configuration, for those whose servers stand in no other. */
-export const sections = systems.filter(({ configured }) => configured === undefined).map(sectionOf);
+/** Of the configuration, for those whose servers stand in no other, and for the systems that call the bot. */
+export const sections = [
+  ...systems.filter(({ configured }) => configured === undefined).map(sectionOf),
+  serviceSection,
+];

@@ -24,6 +24,7 @@ const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   tell: "people",
   mark: "people",
   deployments: "people",
+  callback: "people",
   report: "people",
   run: "people",
   schedule: "people",

@@ -10,6 +10,7 @@ import { type Dispatch, makeDispatch } from "../dispatch/dispatch.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { scheduleThings } from "../dispatch/procedures/store-schedule.ts";
 import { delegationThings, effectThings, freezeThings } from "../dispatch/request/temporary.ts";
+import { withCallers } from "../dispatch/statements/effect.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
 import { permalink } from "../integrations/slack/home.ts";
@@ -18,6 +19,7 @@ import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import { onShiftPeople } from "../on-call/on-shift-people.ts";
 import { keptKey } from "../store/keys.ts";
+import { openStatements } from "./approval-service.ts";
 import type { Base } from "./base.ts";
 import { clusterNamesIn } from "./cluster-names.ts";
 import type { OpenedIdentity } from "./identity.ts";
@@ -54,7 +56,7 @@ export async function openDispatch(
   const people = onShiftPeople(lentPeople(identity.people, { store: record.store, clock }), onCall, clock);
   const manifests = openManifests(manifestLimits(config));
   closing.add(() => manifests.close());
-  const dispatch = makeDispatch(
+  const dispatch: Dispatch = makeDispatch(
     {
       ...{ store: record.store, clock, random, log, manifests, config, inForce, policy: rules, verbs },
       clusters: operations.tracedClusters(clusters),
@@ -75,7 +77,8 @@ export async function openDispatch(
       clusterNamesOf: options.clusterNamesOf ?? clusterNamesIn(config),
       accessTargets,
       systems,
-      effects: systems.effects,
+      effects: withCallers(systems.effects, () => dispatch.handling.deps),
+      statements: openStatements(base, identity),
       policyFile: policy.file,
       settingChanged: async (setting) => {
         if (setting === "policy") await accepted();

@@ -5,6 +5,7 @@ import { exportLines } from "../audit/export.ts";
 import { vkeyOf } from "../audit/note.ts";
 import { hasGithubWebhook } from "../core/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
+import { approvalService } from "../core/statement.ts";
 import { controlPath, listenForControl, type Prunable } from "../server/control.ts";
 import { stoppedBy } from "../server/operations/ready.ts";
 import type { Answering } from "../server/route.ts";
@@ -63,6 +64,7 @@ export async function serveRoutes({ config, closing }: Base, answer: Answering):
     config.identity === null &&
     !config.http.admissionWebhook &&
     config.incidents.alerts === undefined &&
+    config.file[approvalService] === undefined &&
     !hasGithubWebhook(config.file)
   )
     return null;

@@ -5,6 +5,7 @@ import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import { connect } from "../integrations/kubernetes/connect.ts";
+import { checkedCallers } from "./approval-service.ts";
 import type { Secrets } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 import { openConfigured } from "./live.ts";
@@ -27,6 +28,7 @@ export async function whyUnopenable(
     openConfigured(config, { secrets, clock, log, accessTargets: standIns.targets });
     if (!standIns.providers && config.identity !== null) identitySecrets(config.identity, secrets);
     webhookToken(config, secrets);
+    checkedCallers(config, secrets);
     for (const cluster of config.clusters) await (await connect(cluster.access)).close();
     return null;
   } catch (error) {

@@ -9,6 +9,10 @@ export interface WebRequest {
   readonly headers: ReadonlyMap<string, string>;
   /** "" for GET. */
   readonly body: string;
+  /** What stood in the place of `:id`, as it came. */
+  readonly id?: string;
+  /** Aborts when the client has gone. */
+  readonly signal?: AbortSignal;
 }
 
 export interface WebResponse {
@@ -19,10 +23,12 @@ export interface WebResponse {
 
 export interface Route {
   readonly method: "GET" | "POST";
-  /** Matched whole. */
+  /** Matched whole; a part `:id` stands for any one part. The first route that matches answers. */
   readonly path: string;
   /** Default: what a form needs. */
   readonly maxBodyBytes?: number;
+  /** The answer to a larger body. Default: a plain 413. */
+  readonly tooLarge?: WebResponse;
   /** Asked before the body is read, so that a stranger's body takes no memory. */
   readonly refuses?: (headers: WebRequest["headers"]) => WebResponse | null;
   /** Throws for faults only; then the answer is 500 and says nothing. */
@@ -38,9 +44,11 @@ export type Answering = (request: IncomingMessage, response: ServerResponse) => 
 export function answering(routes: readonly Route[], log: Log): Answering {
   return (request, response) => {
     const [path = "", query = ""] = splitOnce(request.url ?? "");
-    const route = routes.find((one) => one.path === path && one.method === request.method);
+    const route = routes.find((one) => one.method === request.method && matched(one, path) !== null);
     if (route === undefined) return false;
-    answerOne(route, request, new URLSearchParams(query))
+    const gone = new AbortController();
+    response.once("close", () => gone.abort());
+    answerOne(route, request, { query: new URLSearchParams(query), signal: gone.signal, ...matched(route, path) })
       .catch((error: unknown): WebResponse => {
         log.error("page failed", { path, error: error instanceof Error ? error : undefined });
         return plain(500, "internal error: see the bot's log\n");
@@ -61,14 +69,26 @@ export function plain(status: number, body: string): WebResponse {
   return { status, headers: { "content-type": "text/plain" }, body };
 }
 
-async function answerOne(route: Route, request: IncomingMessage, query: URLSearchParams): Promise<WebResponse> {
+function matched(route: Route, path: string): Pick<WebRequest, "id"> | null {
+  const [before = "", after] = route.path.split(":id");
+  if (after === undefined) return path === before ? {} : null;
+  const id = path.slice(before.length, path.length - after.length);
+  return path === `${before}${id}${after}` && /^[^/]+$/.test(id) ? { id } : null;
+}
+
+async function answerOne(
+  route: Route,
+  request: IncomingMessage,
+  known: Omit<WebRequest, "headers" | "body">,
+): Promise<WebResponse> {
   const headers = headersOf(request);
   const refused = route.refuses?.(headers) ?? null;
   if (route.method === "GET" || refused !== null) request.resume();
   if (refused !== null) return refused;
   const body = route.method === "GET" ? "" : await bodyOf(request, route.maxBodyBytes ?? formBytes);
-  if (body === null) return { ...plain(413, "request body too large\n"), headers: { connection: "close" } };
-  return route.answer({ query, headers, body });
+  if (body !== null) return route.answer({ ...known, headers, body });
+  const { tooLarge = { status: 413, headers: {}, body: "request body too large\n" } } = route;
+  return { ...tooLarge, headers: { ...tooLarge.headers, connection: "close" } };
 }
 
 async function bodyOf(request: IncomingMessage, maxBodyBytes: number): Promise<string | null> {

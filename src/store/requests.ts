@@ -5,6 +5,7 @@ import { asRead, asStored, type StoredPlan } from "../core/membership.ts";
 import { changedObjects, effectChanges } from "../core/plan.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { openStates, type Request, type RequestState } from "../core/request.ts";
+import { statementIn } from "../core/statement.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
 import { type Sealer, seal, unseal } from "./sealing.ts";
@@ -127,7 +128,8 @@ function nameObjects(transaction: Transaction, request: Request): void {
 function objectsOf(request: Request): string[] {
   const names = changedObjects(request.plan.changes).map(fullName);
   const outside = effectChanges(request.plan.changes).flatMap(({ foundBy }) => foundBy ?? []);
-  return [...new Set([...names, ...outside])];
+  const caller = statementIn(request.plan)?.system;
+  return [...new Set([...names, ...outside, ...(caller === undefined ? [] : [caller])])];
 }
 
 /** Without `secret` where that is to stay as it is stored. */

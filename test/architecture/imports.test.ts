@@ -14,6 +14,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "src/schedules": ["src/core"],
   "src/runbooks": ["src/core"],
   "src/incidents": ["src/core"],
+  "src/statements": ["src/core"],
   // The list of verbs takes those of systems from their list; no verb knows a system.
   "src/commands": [
     "src/core",
@@ -47,6 +48,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "src/schedules",
     "src/incidents",
     "src/runbooks",
+    "src/statements",
   ],
   "src/operator-kit": ["src/core", "src/integrations/https", "src/integrations/nats/broker.ts", "src/clock.ts"],
   "src/reaper": ["src/core"],
@@ -54,7 +56,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "src/pictures": ["src/core"],
   "src/metrics": ["src/core"],
   "src/tracing": ["src/core"],
-  "src/server": ["src/core", "src/dispatch"],
+  "src/server": ["src/core", "src/dispatch", "src/statements"],
   "src/integrations/kubernetes": ["src/core", "src/kubernetes"],
   "src/integrations/slack": ["src/core"],
   "src/integrations/yaml": ["src/core", "src/kubernetes"],

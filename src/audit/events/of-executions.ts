@@ -1,5 +1,17 @@
 // Events of an execution: claimed, each write before and after it is sent, read back, ended.
-import { count, type EventKind, ofRequest, oneOf, refusal, says, text, textOrNull } from "./event-kind.ts";
+import {
+  count,
+  type EventKind,
+  ofRequest,
+  oneOf,
+  refusal,
+  sampleDigest,
+  sampleTime,
+  says,
+  text,
+  textOrNull,
+  texts,
+} from "./event-kind.ts";
 
 const index = count("Which change of the plan, from 0.");
 const object = text("The object's full name, or the setting's.");
@@ -8,6 +20,25 @@ const fence = count("The claim under which it is written.");
 const target = "dev:shop/deployment/checkout";
 
 export const executionEvents = {
+  "statement.issued": {
+    details: {
+      caller: text("The caller's name, which is the statement's audience."),
+      decision: oneOf(["approved", "denied", "expired", "withdrawn", "failed"], "What the statement says."),
+      actionDigest: text("The digest of the caller's action."),
+      statement: text("The SHA-256 of the statement. The statement itself is stored in the same transaction."),
+      voters: texts("The Slack member ids of those who approved, or else of those who denied."),
+      expiresAt: count("When the statement expires, in ms since 1970."),
+    },
+    required: ["caller", "decision", "actionDigest", "statement", "voters", "expiresAt"],
+    success: ofRequest({
+      code: "statement.issued",
+      details: {
+        ...{ caller: "gateway", decision: "approved", actionDigest: sampleDigest, statement: sampleDigest },
+        ...{ voters: ["U061F7AUR"], expiresAt: sampleTime },
+      },
+    }),
+    failure: "write.failed",
+  },
   "execution.claimed": {
     details: { runner: text("The process that holds it."), fence, says },
     required: ["runner", "fence"],

@@ -87,6 +87,14 @@ export const executionTellings = {
     did: (record, names) => say`${names.actor(record)} was refused break-glass`,
     not: (record, names) => say`${names.actor(record)} was refused break-glass: ${saidIn(record.details)}`,
   },
+  "statement.issued": {
+    did: ({ details }, names) => {
+      const signed = `the bot signed a statement for ${textAt(details, "caller")}: ${textAt(details, "decision")}`;
+      const isVoted = details.decision === "approved" || details.decision === "denied";
+      return isVoted ? say`${signed} by ${names.all(details.voters)}` : [signed];
+    },
+    not: "no statement was signed",
+  },
   "review.given": {
     did: (record, names) =>
       say`${names.actor(record)} reviewed the break-glass: it ${reviewed(record)}${quoted(record.details.reason)}`,

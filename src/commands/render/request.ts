@@ -251,6 +251,7 @@ const stateWords = {
 /** The state in words; what is approved for later, or held up, does not say that it is about to start. */
 export function stateOf(request: Request): string {
   if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
+  if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && procedureIn(request.plan) !== undefined) return stateWords.executing;
   if (request.state !== "approved") return stateWords[request.state];
   if (request.onHold === true) return "is approved but on hold";

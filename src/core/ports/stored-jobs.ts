@@ -19,6 +19,7 @@ export type JobKind =
   | "tell"
   | "mark"
   | "deployments"
+  | "callback"
   | "report"
   | "run"
   | "schedule"

@@ -39,6 +39,8 @@ export interface Ask {
   readonly digestKey: string;
   /** The same on every repetition of one delivery: the second one asks nothing. */
   readonly deliveryKey: string;
+  /** Asked in the transaction that stores the request: a refusal stores nothing. */
+  readonly admits?: (tx: Tx) => Promise<Refusal | null>;
   /** Of a step of a run. `claim` is false where the run has moved on: then nothing is asked. */
   readonly step?: { readonly under: Under; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
 }
@@ -99,7 +101,7 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
     const first = step === undefined ? await askedBefore(tx.requests, opened.request) : null;
     if (first !== null && (await privateIncidentOf(tx, first))?.id === hiding?.id)
       return { kind: "asked-before", first };
-    const taken = await whyTaken(tx.requests, opened.request);
+    const taken = (await whyTaken(tx.requests, opened.request)) ?? (await asked.admits?.(tx)) ?? null;
     if (taken !== null) return taken;
     const { reason: reasonInPlan } = asked.asking;
     const request =

@@ -17,6 +17,7 @@ import { bindToIncident } from "../incident-record/bound.ts";
 import { followInIncident } from "../incident-record/of-requests.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { wakeJob } from "../procedures/store-run.ts";
+import { followStatement } from "../statements/issue.ts";
 import { followTimed } from "../timed/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
 import { refreshCard } from "./refresh-card.ts";
@@ -112,6 +113,7 @@ async function stepStored(
     if (event.kind === "replanned" && next.request.version !== request.version)
       await tx.outbox.put(replacedCardOf(request, event.changed));
     await follow(deps, tx, next.request, next.effects);
+    await followStatement(deps, tx, next.request);
     return next;
   });
 }

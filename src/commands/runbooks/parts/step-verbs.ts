@@ -1,4 +1,5 @@
 // What only runbooks do, and nobody types: create an object from a template, and ask for an approval in the middle.
+
 import type { AnyAction } from "../../../core/action.ts";
 import { defineChange } from "../../../core/action.ts";
 import type { JsonObject } from "../../../core/json.ts";
@@ -10,6 +11,7 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { hasEnd } from "../../../kubernetes/completion.ts";
 import { draft, spoken } from "../../parts/change.ts";
 import { clusterOf } from "../../parts/live.ts";
+import { statement } from "../../statement.ts";
 
 /** The run ends the watching at the step's own deadline. */
 const createdWithinMs = 25 * 3_600_000;
@@ -87,5 +89,5 @@ const stepVerbs = [createStep, approvalStep] as unknown as readonly AnyAction[];
 
 /** The verb of a stored request. */
 export function verbOf(verbs: ReadonlyMap<string, AnyAction>, name: string): AnyAction | undefined {
-  return verbs.get(name) ?? stepVerbs.find((one) => one.name === name);
+  return verbs.get(name) ?? [...stepVerbs, statement].find((one) => one.name === name);
 }

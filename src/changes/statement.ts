@@ -1,0 +1,45 @@
+// A caller's action as people read it: every parameter on a line of its own, written so that no value passes for another line.
+import { digestOf } from "../core/digest.ts";
+import { isJsonObject, type Json, mapAt, textAt } from "../core/json.ts";
+import type { Part } from "../core/message.ts";
+import type { EffectChange } from "../core/plan.ts";
+import { visible } from "../core/visible.ts";
+import type { EffectView } from "./effect.ts";
+import { moreInDiff, valueText } from "./words.ts";
+
+const linesShown = 30;
+
+/** What differs from other effects. Its place, lock and digest are theirs. */
+export function statementView({ input }: EffectChange): Partial<EffectView> {
+  const [caller, action, digest] = [textAt(input, "caller"), textAt(input, "action"), textAt(input, "digest")];
+  const parameters = mapAt(input, "parameters");
+  const name = `statement on ${action} for ${caller}`;
+  const lines = Object.keys(parameters).length === 0 ? ["(no parameters)"] : linesOf(parameters, "");
+  const ownDigest = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
+  const risk = textAt(input, "risk");
+  const parts: Part[] = [
+    {
+      kind: "text",
+      icon: risk === "low" || risk === "medium" ? risk : "high",
+      text: ["Action ", { kind: "code", text: action }, `. ${caller} calls its risk ${risk}.`],
+    },
+    { kind: "code", text: lines.slice(0, linesShown).map(valueText).join("\n") },
+    ...(lines.length > linesShown ? [moreInDiff(lines.length - linesShown)] : []),
+    ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [ownDigest] } as const]),
+  ];
+  return {
+    ...{ name, exactName: name, recorded: name, sends: name },
+    card: () => ({ kind: "parts", parts }),
+    diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${visible(line)}`), ""].join("\n"),
+  };
+}
+
+/** Values stay JSON, so that "1" is not 1. */
+function linesOf(value: Json, path: string): readonly string[] {
+  if (Array.isArray(value) && value.length > 0)
+    return value.flatMap((one: Json, index) => linesOf(one, `${path}[${index}]`));
+  if (!isJsonObject(value) || Object.keys(value).length === 0) return [`${path}: ${JSON.stringify(value)}`];
+  return Object.entries(value).flatMap(([key, one]) =>
+    linesOf(one, /^[\w-]+$/.test(key) ? `${path}${path === "" ? "" : "."}${key}` : `${path}[${JSON.stringify(key)}]`),
+  );
+}

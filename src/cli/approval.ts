@@ -1,0 +1,9 @@
+// `countersign approval`: the approval service as a pipeline uses it.
+import type { CliRun } from "./commands.ts";
+import { WrongWords } from "./words.ts";
+
+export const approval: CliRun = async ([word, ...rest], env) => {
+  if (word === "ask") return (await import("./approval/ask.ts")).ask(rest, env);
+  if (word === "verify") return (await import("./approval/verify.ts")).verify(rest, env);
+  throw new WrongWords(`approval needs ask or verify${word === undefined ? "" : `, not “${word}”`}.`);
+};

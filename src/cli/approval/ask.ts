@@ -1,0 +1,100 @@
+// `countersign approval ask`: asks, waits, and checks that the statement is the answer to this very question.
+import { randomUUID } from "node:crypto";
+import { parseArgs } from "node:util";
+import { systemClock as clock } from "../../clock.ts";
+import { digestOf } from "../../core/digest.ts";
+import { type Json, listAt, textAt } from "../../core/json.ts";
+import { readDuration } from "../../core/params.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { wrongKey } from "../../statements/asked.ts";
+import { checkStatement } from "../../statements/check.ts";
+import { keyPaths } from "../../statements/keys.ts";
+import type { CliRun } from "../commands.ts";
+import { refused } from "../output.ts";
+import { toldToEnd } from "../told-to-end.ts";
+import { WrongWords } from "../words.ts";
+import { type Answer, type Service, send } from "./client.ts";
+import { keysIn, mustHave, parametersIn, say, toldVerdict } from "./inputs.ts";
+
+const text = { type: "string" } as const;
+const texts = { type: "string", multiple: true } as const;
+const options = {
+  ...{ url: text, action: text, title: text, who: text, risk: text, parameters: text, digest: text, reason: text },
+  ...{ author: texts, keys: texts, "idempotency-key": text, timeout: text },
+} as const;
+
+export const ask: CliRun = async (argv, env) => {
+  const { values } = parseArgs({ args: [...argv], options });
+  const { url = "", action, title, who, risk, digest, reason, author: authors, timeout = "30m" } = values;
+  mustHave({ ...values, reason: undefined }, ["url", "action", "title", "who", "risk"]);
+  const service = serviceAt(url, env);
+  const key = values["idempotency-key"] ?? randomUUID();
+  const timeoutMs = wrongKey(key) ?? readDuration(timeout);
+  if (isRefusal(timeoutMs)) return refused(timeoutMs, false, 2);
+  const parameters = await parametersIn(values.parameters);
+  if (isRefusal(parameters)) return refused(parameters, false, 1);
+  const pinned = await keysIn(values.keys ?? []);
+  if (isRefusal(pinned)) return refused(pinned, false, 1);
+  const signal = untilEnd(timeoutMs);
+  const keys = pinned.length > 0 ? pinned : await published(service, signal);
+  if ("why" in keys) return failed(keys.why);
+  const body = JSON.stringify({ action, title, who, risk, parameters: parameters.value, digest, reason, authors });
+  const answer = await decided(
+    service,
+    await send(service, { method: "POST", path: "/approvals", body, key }, signal),
+    signal,
+  );
+  if ("why" in answer) return failed(answer.why);
+  const jws = textAt(answer.body, "statement");
+  const parameters_digest = digestOf(parameters.value);
+  const claims = { action, title, risk, parameters_digest, digest: digest ?? parameters_digest, idempotency_key: key };
+  const verdict = await checkStatement(jws, { keys, claims, now: clock.now() });
+  if (answer.body.state !== "approved") say(`The bot says: ${textAt(answer.body, "says")}`);
+  if (verdict.kind === "approved") process.stdout.write(`${jws}\n`);
+  return toldVerdict(verdict);
+};
+
+function serviceAt(url: string, env: NodeJS.ProcessEnv): Service {
+  if (!/^https?:\/\//.test(url) || !URL.canParse(url))
+    throw new WrongWords("--url is not an address. Example: --url https://countersign.example.com");
+  const token = env.COUNTERSIGN_CALLER_TOKEN?.trim() ?? "";
+  if (!/^[\x21-\x7e]+$/.test(token)) throw new WrongWords("Set COUNTERSIGN_CALLER_TOKEN to the caller's token.");
+  return { url, token, clock, retries: (why) => say(`${why} Trying again.`) };
+}
+
+function untilEnd(timeoutMs: number): AbortSignal {
+  const end = new AbortController();
+  void Promise.race([toldToEnd(), clock.wait(timeoutMs, end.signal)]).then(() => end.abort());
+  return end.signal;
+}
+
+async function published(service: Service, signal: AbortSignal): Promise<readonly Json[] | { readonly why: string }> {
+  const keys: Json[] = [];
+  for (const path of Object.values(keyPaths)) {
+    const answer = await send(service, { method: "GET", path }, signal);
+    if ("why" in answer) return answer;
+    keys.push(...listAt(answer.body, "keys"));
+  }
+  return keys;
+}
+
+/** Nobody is to approve what nothing waits for any more, so it is withdrawn when the wait ends. */
+async function decided(service: Service, first: Answer, signal: AbortSignal): Promise<Answer> {
+  if ("why" in first) return first;
+  const id = textAt(first.body, "id");
+  const path = `/approvals/${encodeURIComponent(id)}`;
+  let [answer, said]: [Answer, string] = [first, ""];
+  while ("body" in answer && answer.body.state === "pending") {
+    if (said !== textAt(answer.body, "says")) say(`${id}: ${textAt(answer.body, "says")}`);
+    said = textAt(answer.body, "says");
+    answer = await send(service, { method: "GET", path: `${path}?wait=25` }, signal);
+  }
+  if ("body" in answer || !signal.aborted) return answer;
+  say(`No decision on ${id} before the timeout or the signal. Withdrawing it.`);
+  return send(service, { method: "POST", path: `${path}/withdraw` }, AbortSignal.timeout(5_000));
+}
+
+function failed(why: string): 1 {
+  say(why);
+  return 1;
+}

@@ -1,0 +1,66 @@
+// Calls of the approval service from a pipeline. All of them can be repeated, so a restart of the bot ends no wait.
+
+import { type Json, type JsonObject, mapAt, textAt } from "../../core/json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import { type Calling, call } from "../../integrations/https/get.ts";
+
+export interface Service {
+  readonly url: string;
+  readonly token: string;
+  readonly clock: Clock;
+  /** Told why a call is made again. */
+  readonly retries: (why: string) => void;
+}
+
+export type Answer = { readonly body: JsonObject } | { readonly why: string };
+
+type Sent = Pick<Calling, "method" | "body"> & { readonly path: string; readonly key?: string };
+
+/** Tries until the service has answered, or the signal aborts. */
+export async function send(service: Service, sent: Sent, signal: AbortSignal): Promise<Answer> {
+  for (;;) {
+    const { answer, againInMs } = await once(service, sent, signal);
+    if ("body" in answer || againInMs === undefined || signal.aborted) return answer;
+    service.retries(answer.why);
+    await service.clock.wait(againInMs, signal);
+    if (signal.aborted) return answer;
+  }
+}
+
+/** Not a redirect, an unknown name, a wrong certificate or a forbidden address: waiting mends none of them. */
+const passing = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+)\)/;
+const pauseMs = 2_000;
+
+async function once(
+  { url, token }: Service,
+  { path, key, ...sent }: Sent,
+  signal: AbortSignal,
+): Promise<{ readonly answer: Answer; readonly againInMs?: number }> {
+  const got = await call(new URL(`${url.replace(/\/+$/, "")}${path}`), {
+    ...{ ...sent, signal, timeoutMs: 40_000, maxBytes: 1_000_000, privateAddresses: true },
+    headers: {
+      authorization: `Bearer ${token}`,
+      "content-type": "application/json",
+      ...(key && { "idempotency-key": key }),
+    },
+  });
+  if (got.kind !== "answer")
+    return {
+      answer: { why: `The bot can't be asked: ${got.why}.` },
+      ...(passing.test(got.why) && { againInMs: pauseMs }),
+    };
+  const body = objectIn(got.text);
+  if (got.status < 300 && Object.keys(body).length > 0) return { answer: { body } };
+  const said = `${textAt(body, "refusal", "message")} ${textAt(body, "refusal", "hint")}`.trim();
+  const answer = { why: said || `The answer ${got.status} is not one of the approval service. Check --url.` };
+  if (got.status !== 429 && got.status < 500) return { answer };
+  return { answer, againInMs: Math.min(Number(got.retryAfter) * 1_000 || pauseMs, 60_000) };
+}
+
+function objectIn(text: string): JsonObject {
+  try {
+    return mapAt(JSON.parse(text) as Json);
+  } catch {
+    return {};
+  }
+}

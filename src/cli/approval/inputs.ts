@@ -1,0 +1,64 @@
+// What `approval ask` and `approval verify` read from files, and how they tell their verdict.
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { visible } from "../../core/visible.ts";
+import { askedLimits } from "../../statements/asked.ts";
+import type { Verdict } from "../../statements/check.ts";
+import { type Read, readStrictJson, wrong } from "../../statements/strict-json.ts";
+import { readInput } from "../input.ts";
+import { WrongWords } from "../words.ts";
+
+export async function textIn(file: string): Promise<string | Refusal> {
+  return readInput(file).catch((error: NodeJS.ErrnoException) =>
+    refuse("unreadable-file", `${file} can't be read (${error.code}).`, "Check its path."),
+  );
+}
+
+async function jsonIn(file: string): Promise<Read | Refusal> {
+  const text = await textIn(file);
+  return isRefusal(text) ? text : readStrictJson(text, file === "-" ? "The standard input" : file, askedLimits.depth);
+}
+
+export async function parametersIn(file: string | undefined): Promise<{ readonly value: JsonObject } | Refusal> {
+  const read = file === undefined ? { value: {} } : await jsonIn(file);
+  if (isRefusal(read)) return read;
+  const { value } = read;
+  return isJsonObject(value) ? { value } : wrong(`${file} is not a JSON object.`, 'Write it like {"version": "2.4"}.');
+}
+
+export async function keysIn(files: readonly string[]): Promise<readonly Json[] | Refusal> {
+  const keys: Json[] = [];
+  for (const file of files) {
+    const read = await jsonIn(file);
+    if (isRefusal(read)) return read;
+    if (listAt(read.value, "keys").length === 0)
+      return wrong(`${file} holds no keys.`, "Save the answer of GET /approvals/jwks.json in it.");
+    keys.push(...listAt(read.value, "keys"));
+  }
+  return keys;
+}
+
+/** An empty value is a variable that a script forgot to set: it must not switch a check off. */
+export function mustHave(values: Readonly<Record<string, unknown>>, names: readonly string[]): void {
+  const empty = Object.keys(values).find((name) => [values[name]].flat().includes(""));
+  if (empty !== undefined) throw new WrongWords(`--${empty} is empty.`);
+  const missing = names.filter((name) => values[name] === undefined);
+  if (missing.length > 0) throw new WrongWords(`It needs ${missing.map((name) => `--${name}`).join(", ")}.`);
+}
+
+export const say = (line: string): void => void process.stderr.write(`${visible(line)}\n`);
+
+/** Says it, and gives the exit status. */
+export function toldVerdict(verdict: Verdict): 0 | 1 | 3 {
+  if (verdict.kind === "invalid") {
+    say(`The statement is not valid. ${verdict.why}`);
+    return 1;
+  }
+  const { claims } = verdict;
+  const people = listAt(claims, claims.decision === "denied" ? "denied_by" : "voters").map((one) =>
+    textAt(one, "name"),
+  );
+  const by = people.length === 0 ? "" : ` by ${people.join(", ")}`;
+  say(`${verdict.kind === "approved" ? "" : "Not approved. "}${claims.jti}: ${claims.decision}${by}.`);
+  return verdict.kind === "approved" ? 0 : 3;
+}

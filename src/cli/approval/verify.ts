@@ -1,0 +1,50 @@
+// `countersign approval verify`: is this statement an approval of exactly this action? It calls nothing.
+import { parseArgs } from "node:util";
+import { systemClock } from "../../clock.ts";
+import { digestOf } from "../../core/digest.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { checkStatement } from "../../statements/check.ts";
+import type { CliRun } from "../commands.ts";
+import { refused } from "../output.ts";
+import { WrongWords } from "../words.ts";
+import { keysIn, mustHave, parametersIn, textIn, toldVerdict } from "./inputs.ts";
+
+const text = { type: "string" } as const;
+const options = {
+  ...{ caller: text, action: text, parameters: text, digest: text, issuer: text, at: text },
+  keys: { type: "string", multiple: true },
+  "any-action": { type: "boolean" },
+} as const;
+
+export const verify: CliRun = async (argv) => {
+  const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true });
+  const [file, ...more] = positionals;
+  if (file === undefined || more.length > 0) throw new WrongWords("verify needs one file with a statement.");
+  // Every approval has a good signature, so a script must say which one it means.
+  const isBound = values["any-action"] !== true;
+  mustHave(values, isBound ? ["keys", "caller", "action"] : ["keys"]);
+  if (isBound && (values.parameters ?? values.digest) === undefined)
+    throw new WrongWords("It needs --parameters or --digest.");
+  const now = momentOf(values.at);
+  const jws = await textIn(file);
+  if (isRefusal(jws)) return refused(jws, false, 1);
+  const keys = await keysIn(values.keys ?? []);
+  if (isRefusal(keys)) return refused(keys, false, 1);
+  const parameters = await parametersIn(values.parameters);
+  if (isRefusal(parameters)) return refused(parameters, false, 1);
+  const claims = {
+    ...{ iss: values.issuer, aud: values.caller, action: values.action, digest: values.digest },
+    parameters_digest: values.parameters === undefined ? undefined : digestOf(parameters.value),
+  };
+  const verdict = await checkStatement(jws.trim(), { keys, claims, now });
+  if (verdict.kind !== "invalid") process.stdout.write(`${JSON.stringify(verdict.claims, null, 2)}\n`);
+  return toldVerdict(verdict);
+};
+
+function momentOf(typed: string | undefined): number {
+  if (typed === undefined) return systemClock.now();
+  const at = /T.*(?:Z|[+-]\d\d:\d\d)$/.test(typed) ? Date.parse(typed) : Number.NaN;
+  if (Number.isNaN(at))
+    throw new WrongWords(`--at “${typed}” is not a time with a zone. Example: 2026-12-24T18:00:00Z`);
+  return at;
+}

@@ -1,0 +1,39 @@
+// What the approval service needs from outside dispatch: its callers, its keys, and the way to a callback.
+import type { JsonObject } from "../json.ts";
+import type { Subject } from "../person.ts";
+import type { Outcome } from "../statement.ts";
+
+export interface Caller {
+  readonly name: string;
+  readonly tokenEnv: string;
+  /** Empty: it may be about any. */
+  readonly clusters: readonly string[];
+  readonly requestsPerMinute: number;
+  readonly maxOpen: number;
+  readonly validForMs: number;
+  readonly callbacks: readonly string[];
+  readonly allowPrivateNetwork: boolean;
+  readonly caFile?: string;
+}
+
+export interface ServiceSettings {
+  readonly issuer: string;
+  readonly callers: readonly Caller[];
+}
+
+export interface Statements {
+  /** As accepted now; null while the service is off. */
+  settings(): ServiceSettings | null;
+  /** A compact JWS. Only an approval is signed with the key for approvals. */
+  sign(claims: JsonObject & { readonly decision: Outcome }): Promise<string>;
+  /** The Slack member id that is linked with a sign-in, or null. */
+  accountOf(subject: Subject): string | null;
+  /** Every Slack member id that the configuration gives this GitHub login. */
+  accountsOfGithub(login: string): readonly string[];
+  /** Sent once. null: it was taken. Otherwise why not, without the address. */
+  callBack(
+    caller: Caller,
+    sent: { readonly url: string; readonly jws: string },
+    signal: AbortSignal,
+  ): Promise<string | null>;
+}

@@ -1,0 +1,30 @@
+// The approval service's words: a caller asks for approval of its own action, and gets a signed statement.
+import type { Change, EffectChange } from "./plan.ts";
+
+/** Its section of the configuration, and what rules name under `system`. */
+export const approvalService = "approval-service";
+
+/** The verb of its requests, which nobody can type, and the effect that they have. */
+export const statementVerb = "statement";
+
+export const callerRisks = ["low", "medium", "high"] as const;
+
+export type Outcome = "approved" | "denied" | "expired" | "withdrawn" | "failed";
+
+/** Stored once with its request, and never changed. */
+export interface Statement {
+  readonly decision: Outcome;
+  /** Compact JWS (RFC 7515). */
+  readonly jws: string;
+  readonly expiresAt: number;
+}
+
+/** The system of a caller's changes. The store finds all requests of a caller by it. */
+export const callerKey = (caller: string): string => `${approvalService}/${caller}`;
+
+export const isStatement = (change: Change): boolean =>
+  change.kind === "effect" && change.system.startsWith(callerKey(""));
+
+export function statementIn({ changes }: { readonly changes: readonly Change[] }): EffectChange | undefined {
+  return changes.find((change): change is EffectChange => isStatement(change));
+}
