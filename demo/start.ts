@@ -128,6 +128,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       kept,
       isSample: sample !== null,
       canSignIn: signIn !== null,
+      callerPort: configured.config.file["approval-service"] === undefined ? null : bot.port,
     });
     return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, stop };
   } catch (error) {

@@ -10,9 +10,10 @@ import { openNats } from "../src/integrations/nats/broker.ts";
 import { queryEngine } from "../src/integrations/query-engine/index.ts";
 import { isOverHttps, isOverNats, type ListedSystem } from "../src/integrations/system/over-nats.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../src/integrations/system/stand-in.ts";
+import { callerRule, callerSection, demoCaller } from "./caller.ts";
 
 export interface DemoSystems {
-  /** The ports, by the variables that the configuration names. */
+  /** The ports and the caller's token, by the variables that the configuration names. */
   readonly named: (variable: string) => string | undefined;
   /** In memory: the demo needs no NATS server. */
   readonly openBroker: OpenBroker;
@@ -43,7 +44,7 @@ export const systemsRule = (who: string): string => `    - name: outside-systems
     - name: changes-in-dataos
       when: { actions: change, system: dataos, verbs: ["dataos *", schedule], ${who} }
       approvals: { count: 1, from: [payments-leads, platform] }
-`;
+${callerRule(who)}`;
 
 export const systemSections = (cluster: string): string =>
   shown
@@ -54,7 +55,7 @@ export const systemSections = (cluster: string): string =>
     clusters: ${cluster}${system === queryEngine ? "\n    workers: data/statefulset/query-cluster" : ""}
 ${system === githubActions ? "    repositories: [acme/shop]\n" : ""}`,
     )
-    .join("");
+    .join("") + callerSection(cluster);
 
 /** Part of the section `incidents`. */
 export const trackerSetting = `  tracker: # answered by the demo itself, which sets the port
@@ -79,7 +80,7 @@ export async function startDemoSystems(trouble: () => StandInCall["trouble"]): P
     await Promise.all(shown.filter(isOverNats).map(async (one) => [natsUrl(one), await one.natsStandIn()] as const)),
   );
   return {
-    named: (variable) => ports.get(variable),
+    named: (variable) => (variable === demoCaller.tokenEnv ? demoCaller.token : ports.get(variable)),
     openBroker: (address) => brokers.get(address.url)?.broker ?? openNats(address),
     async stop() {
       for (const one of brokers.values()) await one.stop();

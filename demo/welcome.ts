@@ -1,4 +1,5 @@
 // What the terminal says when the demo is up.
+import { callerCommand } from "./caller.ts";
 import { demoGreeting, signInGreeting } from "./greeting.ts";
 
 export interface Welcomed {
@@ -6,9 +7,11 @@ export interface Welcomed {
   readonly kept: { readonly file: string; readonly replaced: string | null };
   readonly isSample: boolean;
   readonly canSignIn: boolean;
+  /** Where the approval service listens; null where the configuration has no caller. */
+  readonly callerPort: number | null;
 }
 
-export function welcomeText({ pageUrl, kept, isSample, canSignIn }: Welcomed): string {
+export function welcomeText({ pageUrl, kept, isSample, canSignIn, callerPort }: Welcomed): string {
   const [first, second] = demoGreeting;
   const [login, remove, grant] = signInGreeting;
   const steps = isSample
@@ -28,6 +31,10 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn }: Welcomed): s
      ${grant?.text}
 `
     : "";
+  const caller =
+    callerPort === null
+      ? ""
+      : `\n  As a pipeline, ask for an approval of your own action:\n     ${callerCommand(callerPort)}\n`;
   const replaced =
     kept.replaced === null
       ? ""
@@ -36,7 +43,7 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn }: Welcomed): s
 Countersign is running, with a local Slack${isSample ? " and a sample cluster" : ""}. No account is needed.
 
   Open    ${pageUrl}
-${steps}${signIn}
+${steps}${signIn}${caller}
   The policy is in ${kept.file}: change it and start again.${replaced}
   Ctrl-C stops it; the next start goes on where this one ended, --fresh starts over.
 

@@ -7,7 +7,14 @@ import { callerRisks } from "../core/statement.ts";
 import { visible } from "../core/visible.ts";
 import { readStrictJson, shown, wrong } from "./strict-json.ts";
 
-export const askedLimits = { bodyBytes: 65_536, parameterBytes: 16_384, depth: 10, authors: 10 } as const;
+export const askedLimits = {
+  bodyBytes: 65_536,
+  parameterBytes: 16_384,
+  depth: 10,
+  values: 500,
+  keyLength: 128,
+  authors: 10,
+} as const;
 
 export interface Asked {
   readonly action: string;
@@ -90,13 +97,30 @@ function wrongField(body: JsonObject): Refusal | null {
   return refuse("missing-argument", `The body has no “${missing}”.`, `Send ${fields[missing]?.is}.`);
 }
 
+/** Each value is shown with its whole path, so many values under long keys would make a huge text. */
 function tooLarge(parameters: JsonObject): Refusal | null {
-  const bytes = Buffer.byteLength(canonicalJson(parameters));
-  if (bytes <= askedLimits.parameterBytes) return null;
+  const { values, keyLength } = measured(parameters);
+  const sizes = [
+    [Buffer.byteLength(canonicalJson(parameters)), askedLimits.parameterBytes, "bytes"],
+    [values, askedLimits.values, "values"],
+    [keyLength, askedLimits.keyLength, "characters in a key"],
+  ] as const;
+  const over = sizes.find(([size, limit]) => size > limit);
+  if (over === undefined) return null;
   return wrong(
-    `The parameters have ${bytes} bytes, and the limit is ${askedLimits.parameterBytes}.`,
+    `The parameters have ${over[0]} ${over[2]}, and the limit is ${over[1]}.`,
     "Send what approvers must read, and the SHA-256 of the whole as “digest”.",
   );
+}
+
+function measured(value: Json): { readonly values: number; readonly keyLength: number } {
+  let [values, keyLength] = [0, 0];
+  for (const [key, one] of typeof value === "object" && value !== null ? Object.entries(value) : []) {
+    const inner = measured(one);
+    values += inner.values;
+    keyLength = Math.max(keyLength, key.length, inner.keyLength);
+  }
+  return { values: Math.max(values, 1), keyLength };
 }
 
 export function wrongKey(key: string): Refusal | null {

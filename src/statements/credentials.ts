@@ -18,12 +18,14 @@ export function credentialsIn(value: Json, path = ""): readonly string[] {
     if (inKey.length > 0) return inKey;
     const here = `${path}${path === "" ? "" : "."}${/^[\w-]{1,40}$/.test(key) ? key : "…"}`;
     const isNamed = typeof one === "string" && one !== "" && secretKey.test(key.toLowerCase().replace(/[^a-z]/g, ""));
-    return isNamed ? [`the value of ${here}`] : credentialsIn(one, here);
+    if (isNamed) return [`the value of ${here}`];
+    // Some shapes need the key before them, as the card's line has it.
+    return credentialsIn(typeof one === "string" && kindsIn(one).length === 0 ? `${key}: ${one}` : one, here);
   });
 }
 
 /** Also as the card writes it, where quotes and line ends are escapes. */
-export function kindsIn(text: string): readonly string[] {
+function kindsIn(text: string): readonly string[] {
   const known = credentialKinds(text);
   if (known.length > 0) return known;
   const hidden = [text, JSON.stringify(text)].find((one) => redact(one) !== one);

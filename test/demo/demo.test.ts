@@ -88,6 +88,10 @@ test("outside systems answer in the demo", async (t) => {
   await until(demo, (state) => /refresh database.*restart login/.test(JSON.stringify(state.messages)));
   await act(demo, "/ops drill start service-down shop/search");
   await until(demo, (state) => state.messages.some((one) => /^Drill service-down.*waits to be/.test(one.text)));
+  const [, url = "", token, body = ""] = /curl (\S+) -H 'Authorization: (.+?)' -d '(.+)'/.exec(demo.welcome) ?? [];
+  const asked = await fetch(url, { method: "POST", headers: { authorization: `${token}` }, body });
+  assert.equal(asked.status, 201, await asked.text());
+  await until(demo, (state) => state.messages.some((one) => /^Caller pipeline asks.*waits to be/.test(one.text)));
 });
 
 test("why checkout is broken: its release, what people notice, and a plot", async (t) => {

@@ -15,6 +15,7 @@ const topics: Readonly<Record<string, string>> = {
   runbooks: "Runbooks and schedules",
   incidents: "Incidents",
   delivery: "Delivery",
+  statements: "Approval service",
   operators: "Operators",
   slack: "Slack",
   input: "Untrusted input",

@@ -1,9 +1,11 @@
 // Bots on one database in this process: each with a data directory of its own, the same keys and the same checkpoints.
+
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rereading } from "../../demo/bot.ts";
 import type { Log } from "../../src/core/ports/log.ts";
 import { type Bot, startBot } from "../../src/main.ts";
+import { callerTokens } from "../support/caller.ts";
 import { identitySecrets, type Place } from "../support/town.ts";
 
 export interface Replica {
@@ -39,7 +41,15 @@ export async function startReplica(
   const bot = await startBot({
     ...rereading(file),
     log: collecting(faults),
-    secrets: { botToken, appToken, signingSecret, apiUrl, identity: identitySecrets, databaseUrl: url },
+    secrets: {
+      botToken,
+      appToken,
+      signingSecret,
+      apiUrl,
+      identity: identitySecrets,
+      databaseUrl: url,
+      named: callerTokens,
+    },
   });
   return { bot, faults };
 }

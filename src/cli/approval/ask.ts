@@ -11,7 +11,6 @@ import { checkStatement } from "../../statements/check.ts";
 import { keyPaths } from "../../statements/keys.ts";
 import type { CliRun } from "../commands.ts";
 import { refused } from "../output.ts";
-import { toldToEnd } from "../told-to-end.ts";
 import { WrongWords } from "../words.ts";
 import { type Answer, type Service, send } from "./client.ts";
 import { keysIn, mustHave, parametersIn, say, toldVerdict } from "./inputs.ts";
@@ -35,23 +34,21 @@ export const ask: CliRun = async (argv, env) => {
   if (isRefusal(parameters)) return refused(parameters, false, 1);
   const pinned = await keysIn(values.keys ?? []);
   if (isRefusal(pinned)) return refused(pinned, false, 1);
-  const signal = untilEnd(timeoutMs);
-  const keys = pinned.length > 0 ? pinned : await published(service, signal);
-  if ("why" in keys) return failed(keys.why);
   const body = JSON.stringify({ action, title, who, risk, parameters: parameters.value, digest, reason, authors });
-  const answer = await decided(
-    service,
-    await send(service, { method: "POST", path: "/approvals", body, key }, signal),
-    signal,
-  );
-  if ("why" in answer) return failed(answer.why);
-  const jws = textAt(answer.body, "statement");
   const parameters_digest = digestOf(parameters.value);
   const claims = { action, title, risk, parameters_digest, digest: digest ?? parameters_digest, idempotency_key: key };
-  const verdict = await checkStatement(jws, { keys, claims, now: clock.now() });
-  if (answer.body.state !== "approved") say(`The bot says: ${textAt(answer.body, "says")}`);
-  if (verdict.kind === "approved") process.stdout.write(`${jws}\n`);
-  return toldVerdict(verdict);
+  return untilEnd(timeoutMs, async (signal) => {
+    const keys = pinned.length > 0 ? pinned : await published(service, signal);
+    if ("why" in keys) return failed(keys.why);
+    const first = await send(service, { method: "POST", path: "/approvals", body, key }, signal);
+    const answer = await decided(service, first, signal);
+    if ("why" in answer) return failed(answer.why);
+    const jws = textAt(answer.body, "statement");
+    const verdict = await checkStatement(jws, { keys, claims, now: clock.now() });
+    if (answer.body.state !== "approved") say(`The bot says: ${textAt(answer.body, "says")}`);
+    if (verdict.kind === "approved") process.stdout.write(`${jws}\n`);
+    return toldVerdict(verdict);
+  });
 };
 
 function serviceAt(url: string, env: NodeJS.ProcessEnv): Service {
@@ -62,10 +59,16 @@ function serviceAt(url: string, env: NodeJS.ProcessEnv): Service {
   return { url, token, clock, retries: (why) => say(`${why} Trying again.`) };
 }
 
-function untilEnd(timeoutMs: number): AbortSignal {
+/** The signal aborts at the timeout, and when a person or a runner stops the program. */
+async function untilEnd(timeoutMs: number, work: (signal: AbortSignal) => Promise<number>): Promise<number> {
   const end = new AbortController();
-  void Promise.race([toldToEnd(), clock.wait(timeoutMs, end.signal)]).then(() => end.abort());
-  return end.signal;
+  const stop = (): void => end.abort();
+  process.on("SIGINT", stop).on("SIGTERM", stop);
+  void clock.wait(timeoutMs, end.signal).then(stop);
+  return work(end.signal).finally(() => {
+    stop();
+    process.off("SIGINT", stop).off("SIGTERM", stop);
+  });
 }
 
 async function published(service: Service, signal: AbortSignal): Promise<readonly Json[] | { readonly why: string }> {

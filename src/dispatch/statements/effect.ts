@@ -1,4 +1,5 @@
 // What an approved request of a caller does: the statement is signed, after the same last checks as any other change.
+import { haltedNow } from "../../approvals/life-words.ts";
 import { countingVotes, quorumOf } from "../../approvals/who-counts.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { plainTime } from "../../core/plain-text.ts";
@@ -64,6 +65,8 @@ async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Pro
     const request = await tx.requests.get(seen.id);
     if (request?.statement?.decision === "approved") return null;
     if (request?.state !== "executing") return ended(seen.id);
+    // People were looked up since the last check.
+    if ((await tx.settings.get("halted")) !== null) return haltedNow();
     const decided = { decision: "approved", votes, policy: deps.policy().digest, now: deps.clock.now() } as const;
     await issue(deps, tx, { request, change, ...decided, validForMs: caller.validForMs });
     return null;
