@@ -15,7 +15,7 @@ const keys = statementKeys(randomBytes(32));
 const digest = digestOf({ to: 42 });
 const claims = {
   ...{ iss: "https://bot.example", aud: "ci", jti: "r-4k7m2qx", action: "migrate", digest, parameters_digest: digest },
-  ...{ decision: "approved", exp: Date.parse("2030-01-01T00:00:00Z") / 1_000, voters: [{ name: "ben" }] },
+  ...{ decision: "approved" as const, exp: Date.parse("2030-01-01T00:00:00Z") / 1_000, voters: [{ name: "ben" }] },
 } as const;
 
 test("Guarantee (statements): the offline check exits with 0 only for a valid approval of the named action", async (t) => {
