@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { callerSection } from "./caller.ts";
 import { drillRule } from "./drills.ts";
 import { incidentSections } from "./incidents.ts";
 import { runbookRule, runbookSections } from "./runbooks.ts";
@@ -111,7 +112,7 @@ ${signIn === null ? "" : `${identitySection(signIn)}${systemSections(clusters[0]
   port: ${signIn?.botPort ?? "0"}
 operations:
   port: 0 # health checks and metrics, on any free port
-`;
+${signIn === null ? "" : callerSection(clusters[0]?.name ?? "")}`;
 }
 
 function clusterLines(

@@ -10,7 +10,7 @@ import { openNats } from "../src/integrations/nats/broker.ts";
 import { queryEngine } from "../src/integrations/query-engine/index.ts";
 import { isOverHttps, isOverNats, type ListedSystem } from "../src/integrations/system/over-nats.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../src/integrations/system/stand-in.ts";
-import { callerRule, callerSection, demoCaller } from "./caller.ts";
+import { callerRule, demoCaller } from "./caller.ts";
 
 export interface DemoSystems {
   /** The ports and the caller's token, by the variables that the configuration names. */
@@ -55,7 +55,7 @@ export const systemSections = (cluster: string): string =>
     clusters: ${cluster}${system === queryEngine ? "\n    workers: data/statefulset/query-cluster" : ""}
 ${system === githubActions ? "    repositories: [acme/shop]\n" : ""}`,
     )
-    .join("") + callerSection(cluster);
+    .join("");
 
 /** Part of the section `incidents`. */
 export const trackerSetting = `  tracker: # answered by the demo itself, which sets the port
