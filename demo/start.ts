@@ -133,6 +133,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       isSample: sample !== null,
       canSignIn: signIn !== null,
       mcpUrl,
+      callerPort: configured.config.file["approval-service"] === undefined ? null : bot.port,
     });
     return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, stop };
   } catch (error) {

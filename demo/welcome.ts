@@ -1,4 +1,5 @@
 // What the terminal says when the demo is up.
+import { callerCommand } from "./caller.ts";
 import { demoGreeting, signInGreeting } from "./greeting.ts";
 
 export interface Welcomed {
@@ -8,9 +9,11 @@ export interface Welcomed {
   readonly canSignIn: boolean;
   /** Null where the configuration has no agents. */
   readonly mcpUrl: string | null;
+  /** Where the approval service listens; null where the configuration has no caller. */
+  readonly callerPort: number | null;
 }
 
-export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl }: Welcomed): string {
+export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, callerPort }: Welcomed): string {
   const [first, second] = demoGreeting;
   const [login, remove, grant] = signInGreeting;
   const steps = isSample
@@ -36,6 +39,10 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl }: Welc
       : `  7. After step 4, connect your own agent and sign in as Ana. It reads and proposes; people approve:
      claude mcp add --transport http countersign ${mcpUrl}
 `;
+  const caller =
+    callerPort === null
+      ? ""
+      : `\n  As a pipeline, ask for an approval of your own action:\n     ${callerCommand(callerPort)}\n`;
   const replaced =
     kept.replaced === null
       ? ""
@@ -44,7 +51,7 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl }: Welc
 Countersign is running, with a local Slack${isSample ? " and a sample cluster" : ""}. No account is needed.
 
   Open    ${pageUrl}
-${steps}${signIn}${agent}
+${steps}${signIn}${agent}${caller}
   The policy is in ${kept.file}: change it and start again.${replaced}
   Ctrl-C stops it; the next start goes on where this one ended, --fresh starts over.
 

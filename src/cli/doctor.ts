@@ -21,6 +21,7 @@ import { checkAccepted } from "./doctor/accepted.ts";
 import { checkAccounts } from "./doctor/accounts.ts";
 import { checkAgentTokens } from "./doctor/agent-tokens.ts";
 import { checkArchive } from "./doctor/archive.ts";
+import { checkCallers } from "./doctor/callers.ts";
 import { checkChanges } from "./doctor/changes.ts";
 import { checkChannels } from "./doctor/channels.ts";
 import { checkCheckpoints } from "./doctor/checkpoints.ts";
@@ -112,6 +113,7 @@ const checks: readonly (readonly [string, Check])[] = [
   ["agents' tokens", checkAgentTokens],
   ["outside systems", checkSystems],
   ["alert webhook", checkWebhook],
+  ["approval service", checkCallers],
   ["clusters", checkClusters],
   ["rights", checkRights],
   ["ends of grants", checkGrantEnds],

@@ -62,7 +62,7 @@ export const refusalCodes = {
   "agents-off": "The configuration lets no agents in.",
   "lacks-scope": "An agent's token lacks a scope.",
   "not-for-agents": "Only a person can do that.",
-  "key-reused": "An agent's idempotency key belongs to another change.",
+  "key-reused": "An idempotency key belongs to another change.",
   "not-linked": "The person must sign in first.",
   "groups-too-old": "The person's groups have expired: they must sign in again.",
   "step-up-required": "The approval needs a fresh sign-in.",
@@ -71,6 +71,7 @@ export const refusalCodes = {
   "incident-over": "The incident is resolved or merged.",
   "private-incident": "Only the members of the incident's channel can see or change it.",
   "no-such-system": "No such outside system is configured.",
+  "no-such-caller": "The token belongs to no caller of the approval service.",
   // Temporary access
   "no-such-role": "No role has that name.",
   "no-such-grant": "There is no such grant.",

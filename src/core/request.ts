@@ -7,6 +7,7 @@ import type { Powers } from "./incident-powers.ts";
 import type { Assurance, PersonRef } from "./person.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { Requirement } from "./policy.ts";
+import type { Statement } from "./statement.ts";
 
 export const requestStates = [
   "planned", // recorded, card not yet posted: no vote counts
@@ -173,6 +174,8 @@ export interface Request {
   readonly askedIn: Thread;
   readonly card: Thread;
   readonly execution: Execution | null;
+  /** Of a request of the approval service, once it is decided. */
+  readonly statement?: Statement;
   /** Absent until somebody is asked. */
   readonly asked?: Asked;
   /** Absent while nobody looks. */

@@ -6,6 +6,7 @@ import { asRead, asStored, type StoredPlan } from "../core/membership.ts";
 import { changedObjects, effectChanges } from "../core/plan.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { openStates, type Request, type RequestState } from "../core/request.ts";
+import { statementIn } from "../core/statement.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
 import { type Sealer, seal, unseal } from "./sealing.ts";
@@ -131,7 +132,8 @@ function objectsOf(request: Request): string[] {
   const { proposed, requester } = request;
   const ofAgent =
     proposed === undefined ? [] : [proposalsOf(requester.userId), ...proposed.keys.map(({ name }) => name)];
-  return [...new Set([...names, ...outside, ...ofAgent])];
+  const ofCaller = statementIn(request.plan)?.system ?? [];
+  return [...new Set([names, outside, ofAgent, ofCaller].flat())];
 }
 
 /** Without `secret` where that is to stay as it is stored. */
