@@ -28,6 +28,10 @@ export const login: CliRun = toldPlainly(async (argv, env) => {
   const resource = isPrefixed && offer.scopePrefix !== `${resourceOf(origin)}/` ? null : resourceOf(origin);
   const about = { origin, issuer: offer.issuer, clientId, resource };
   const client = await openNativeClient(clientOf(about));
+  if (wish.isDevice && !client.hasDeviceFlow)
+    throw new Trouble(
+      `The identity provider ${offer.issuer} does not offer the device flow. On a machine with a browser, type: ${command.replace(" --device", "")}`,
+    );
   const offline = client.scopes?.includes("offline_access") === true ? ["offline_access"] : [];
   const scope = [...wish.scopes.map((one) => offer.scopes[one]), ...offline].join(" ");
   // OpenID Connect Core 1.0, section 11, wants the prompt for a refresh token; at Entra ID it would ask for an admin.

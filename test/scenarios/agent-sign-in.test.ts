@@ -34,6 +34,7 @@ test("the SDK's client registers, signs in and refreshes; a refresh token that i
 
 test("after countersign login, the program countersign mcp proposes as Ana's agent", async (t) => {
   const machine = newMachine(t);
+  assert.match((await machine.login([baseUrl, "--device"])).err, /does not offer the device flow.*login http\S+\n$/);
   assert.equal((await machine.login([baseUrl], pressing("Sign in as Ana"))).code, 0);
   machine.change(baseUrl, { refreshAt: 0 });
   const client = new Client({ name: "claude-code", version: "1" });

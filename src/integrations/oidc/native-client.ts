@@ -28,6 +28,7 @@ type Asked = Readonly<Record<string, string>>;
 export interface NativeClient {
   /** `scopes_supported`; null where the provider is silent. */
   readonly scopes: readonly string[] | null;
+  readonly hasDeviceFlow: boolean;
   /** Authorization code with PKCE. The person opens `address`; `finish` takes where the browser came back to. */
   byBrowser(asked: Asked): Promise<{ address: URL; state: string; finish(cameBackTo: URL): Promise<Tokens> }>;
   /** RFC 8628. `finish` asks until the person has answered or the code has expired. */
@@ -53,6 +54,7 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
   };
   return {
     scopes: Array.isArray(server.scopes_supported) ? server.scopes_supported : null,
+    hasDeviceFlow: server.device_authorization_endpoint !== undefined,
     byBrowser: (asked) =>
       told(async () => {
         const [state, pkceCodeVerifier] = [sdk.randomState(), sdk.randomPKCECodeVerifier()];
@@ -65,7 +67,6 @@ export async function openNativeClient(given: NativeClientSettings): Promise<Nat
       }),
     byDevice: (asked) =>
       told(async () => {
-        if (server.device_authorization_endpoint === undefined) throw new CallError("does not offer the device flow");
         const begun = await sdk.initiateDeviceAuthorization(configuration, { ...asked, ...target });
         const finish = () => told(() => sdk.pollDeviceAuthorizationGrant(configuration, begun, target).then(tokensOf));
         return {
