@@ -128,7 +128,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   ],
   "@secretlint/": ["src/integrations/secretlint", "test"],
   "@modelcontextprotocol/": ["src/server/mcp", "src/cli/mcp.ts", "src/cli/agent", "demo", "bench", "test"],
-  zod: ["src/server/mcp"],
+  zod: ["src/server/mcp", "src/cli/agent"],
   "prom-client": ["src/metrics"],
   "@opentelemetry/": ["src/tracing"],
   pino: ["src/main.ts", "src/cli.ts", "src/cli", "test"],
