@@ -66,7 +66,7 @@ async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Pro
     if (request?.statement?.decision === "approved") return null;
     if (request?.state !== "executing") return ended(seen.id);
     // People were looked up since the last check.
-    if ((await tx.settings.get("halted")) !== null) return haltedNow();
+    if ((await tx.settings.get("halted")) !== null) return haltedNow("halted");
     const decided = { decision: "approved", votes, policy: deps.policy().digest, now: deps.clock.now() } as const;
     await issue(deps, tx, { request, change, ...decided, validForMs: caller.validForMs });
     return null;
