@@ -8,8 +8,11 @@ import type { GroupName } from "./ids.ts";
 import type { Severity } from "./incident.ts";
 import type { IncidentFacts, Powers } from "./incident-powers.ts";
 import type { Assurance, Person } from "./person.ts";
+import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { GateCondition, GateResult } from "./quality.ts";
 import type { RiskKind } from "./risk.ts";
+
+export type { Calendar, WeeklyWindow };
 
 /** What is being decided: everything a rule may look at, and nothing else. */
 export interface Question {
@@ -176,17 +179,6 @@ export interface Requirement {
 
 /** Any one of these weekly windows is enough. */
 export type ApproverHours = readonly WeeklyWindow[];
-
-/** Hours that return every week, in a zone. */
-export interface WeeklyWindow {
-  readonly kind: "weekly";
-  readonly zone: string;
-  /** ISO weekdays on which it begins: Monday is 1. */
-  readonly days: readonly number[];
-  /** Minutes after local midnight; an end before its beginning is on the next day. */
-  readonly fromMinute: number;
-  readonly untilMinute: number;
-}
 
 /** What a fresh sign-in must show: OpenID Connect Core 1.0, sections 2 and 3.1.2.1. */
 export interface StepUp {
@@ -380,14 +372,6 @@ export interface Condition {
   readonly expression: string;
   /** IANA zone of `now`. */
   readonly zone: string;
-}
-
-/** Days by name, such as public holidays; each from local midnight to local midnight. */
-export interface Calendar {
-  readonly name: string;
-  readonly zone: string;
-  /** `2026-12-24`, both ends included. */
-  readonly days: readonly { readonly from: string; readonly until: string }[];
 }
 
 export interface Freeze {

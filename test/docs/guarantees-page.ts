@@ -15,6 +15,7 @@ const topics: Readonly<Record<string, string>> = {
   runbooks: "Runbooks and schedules",
   incidents: "Incidents",
   delivery: "Delivery",
+  agents: "Agents",
   operators: "Operators",
   slack: "Slack",
   input: "Untrusted input",

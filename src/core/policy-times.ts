@@ -1,0 +1,20 @@
+// The times that rules and freezes speak of.
+
+/** Hours that return every week, in a zone. */
+export interface WeeklyWindow {
+  readonly kind: "weekly";
+  readonly zone: string;
+  /** ISO weekdays on which it begins: Monday is 1. */
+  readonly days: readonly number[];
+  /** Minutes after local midnight; an end before its beginning is on the next day. */
+  readonly fromMinute: number;
+  readonly untilMinute: number;
+}
+
+/** Days by name, such as public holidays; each from local midnight to local midnight. */
+export interface Calendar {
+  readonly name: string;
+  readonly zone: string;
+  /** `2026-12-24`, both ends included. */
+  readonly days: readonly { readonly from: string; readonly until: string }[];
+}
