@@ -16,6 +16,7 @@ const topics: Readonly<Record<string, string>> = {
   incidents: "Incidents",
   delivery: "Delivery",
   statements: "Approval service",
+  agents: "Agents",
   operators: "Operators",
   slack: "Slack",
   input: "Untrusted input",
