@@ -10,7 +10,7 @@ export function whyOwn(
   alsoKnownAs: readonly HumanId[] = [],
 ): string | null {
   const isThem = (one: { readonly human: HumanId }): boolean => isHuman({ human, alsoKnownAs }, one.human);
-  if (isThem(request.requester)) return "you requested it";
+  if (isThem(request.requester)) return request.requester.agent ? "your agent proposed it" : "you requested it";
   if (request.beneficiary !== undefined && isThem(request.beneficiary)) return "you get the access";
   if (!request.authors.some(isThem)) return null;
   return request.plan?.triggeredBy === undefined ? "you wrote what it applies" : "you triggered the run";

@@ -86,7 +86,7 @@ test("an agent finds the cause and proposes the rollback, two people approve, an
     await cardOf(desk, id).getByText(`'s agent (Claude Code). The agent wrote: “${cause}`).waitFor();
     await cardOf(desk, id).getByText("Review and approve").click();
     await desk.page
-      .getByText(/you requested it/)
+      .getByText(/your agent proposed it/)
       .first()
       .waitFor();
   });

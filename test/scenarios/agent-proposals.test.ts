@@ -38,7 +38,7 @@ describe("proposals", () => {
     await town.press(ana, card, "open-approve");
     await town.slack.waitUntil(
       () =>
-        JSON.stringify([town.slack.ephemerals(ana), town.slack.openModalOf(ana)]).match(/you requested it/) ??
+        JSON.stringify([town.slack.ephemerals(ana), town.slack.openModalOf(ana)]).match(/your agent proposed it/) ??
         undefined,
       "her refusal",
     );

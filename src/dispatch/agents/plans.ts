@@ -83,7 +83,10 @@ async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<Plan
     isOver: isOver(request),
     says: missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`,
     diff: diffAttachment(plan, id)[0]?.text ?? "",
-    risks: plan.risks.map(({ kind, level, says }) => ({ kind, level, says })),
+    risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
+      ...{ kind, level },
+      says: isKnown === true ? `Not new: ${says}` : says,
+    })),
     needs: missing,
     canApprove: eligible.map(({ name }) => name),
     votes: standingVotes(request).map(({ voter, choice, reason }) => ({ name: voter.name, choice, reason })),

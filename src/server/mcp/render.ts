@@ -6,12 +6,15 @@ import type { Refusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets.ts";
 import { visible } from "../../core/visible.ts";
 import { dataLines, suggestedLine } from "./data.ts";
+import { plotText } from "./plot.ts";
 
 export function messageLines(answer: Message): readonly string[] {
   const { summary, parts, attachments } = mapMessage(answer, redact);
   return [
     ...(parts.length === 0 ? dataLines(summary) : parts.flatMap(partLines)),
-    ...attachments.flatMap(({ name, title, text }) => dataLines(`\n${title} (${name}):\n${text}`)),
+    ...attachments.flatMap(({ name, title, text, picture }) =>
+      dataLines(picture === undefined ? `\n${title} (${name}):\n${text}` : `\n${plotText(picture)}`),
+    ),
   ];
 }
 

@@ -163,3 +163,13 @@ test("kept pages are bounded: an agent's loop drops its own first, and an endles
   }));
   assert.match(JSON.stringify(kept.page(asked("ana"), `13.${mostPages}`)), /Page 200 of 300\. Only 200 pages are kept/);
 });
+
+test("a plot is told as numbers that keep its spikes and gaps", () => {
+  const points = Array.from({ length: 61 }, (_, at) => [at * 60_000, at < 5 ? null : at === 31 ? 0.5 : 0.01] as const);
+  const picture = {
+    ...{ title: "errors", unit: "share", fromMs: 0, untilMs: 3_600_000, zone: "UTC", bounds: [] },
+    ...{ series: [{ name: "cart", points }], moments: [{ atMs: 1_800_000, says: "release 42" }] },
+  } as const;
+  const lines = messageLines(message("errors", [], [{ name: "a.png", title: "errors", text: "not drawn", picture }]));
+  assert.match(lines.join("\n"), /^\| cart: none(, 1 ?%){5}, 50 ?%(, 1 ?%){5}\n\| 1970-01-01 00:30 UTC: release 42$/m);
+});
