@@ -75,7 +75,14 @@ writeFileSync(servers, JSON.stringify({ mcpServers }));
 async function inspect(server: string, era: string, words: readonly string[]): Promise<Json> {
   const where = ["--config", servers, "--server", server, "--protocol-era", era, "--stored-auth-only"];
   const patient = ["--connect-timeout", "60000"];
-  const { failed, stdout, stderr } = await run(suites.inspector, ["--cli", ...where, "--format", "json", ...patient, ...words]);
+  const { failed, stdout, stderr } = await run(suites.inspector, [
+    "--cli",
+    ...where,
+    "--format",
+    "json",
+    ...patient,
+    ...words,
+  ]);
   assert.ok(!failed, `${stdout}${stderr}`);
   return at(JSON.parse(stdout), "result") ?? assert.fail(stdout);
 }

@@ -157,6 +157,9 @@ test("kept pages are bounded: an agent's loop drops its own first, and an endles
   assert.deepEqual([has("ben", 1), has("ana", 2), has("ana", 3), has("ana", 4)], [true, false, true, true]);
   for (const owner of "abcdefgh") large(owner);
   assert.deepEqual([has("ben", 1), has("ana", 4), has("h", 12)], [false, true, true]);
-  kept.keep(asked("ana"), Array(300).fill("\\".repeat(pageBytes)), (text, place) => ({ content: [{ type: "text", text }], says: pageNotice(place, "logs") }));
+  kept.keep(asked("ana"), Array(300).fill("\\".repeat(pageBytes)), (text, place) => ({
+    content: [{ type: "text", text }],
+    says: pageNotice(place, "logs"),
+  }));
   assert.match(JSON.stringify(kept.page(asked("ana"), `13.${mostPages}`)), /Page 200 of 300\. Only 200 pages are kept/);
 });
