@@ -47,7 +47,7 @@ export function stdioBridge(t: Ending, env: NodeJS.ProcessEnv): Promise<string> 
     child.stdin.write(`${JSON.stringify(message)}\n`);
     const heard: Json[] = [];
     if (message.id === undefined) return heard;
-    do heard.push(JSON.parse((await lines.next()).value));
+    do heard.push(JSON.parse((await lines.next()).value ?? ""));
     while (at(heard.at(-1), "id") !== message.id);
     return heard;
   };
@@ -61,7 +61,7 @@ export function stdioBridge(t: Ending, env: NodeJS.ProcessEnv): Promise<string> 
       if (first === undefined) return void response.writeHead(202).end();
       const events = heard.map((one) => `data: ${JSON.stringify(one)}\n\n`).join("");
       if (more.length > 0) return void response.writeHead(200, { "content-type": "text/event-stream" }).end(events);
-      const isModern = request.headers["mcp-protocol-version"]?.startsWith("2025") === false;
+      const isModern = request.headersDistinct["mcp-protocol-version"]?.[0]?.startsWith("2025") === false;
       response.writeHead(isModern ? (statuses[numberAt(first, 0, "error", "code")] ?? 200) : 200, {
         "content-type": "application/json",
       });

@@ -37,7 +37,10 @@ export async function bench(t: Ending, answers: Partial<AgentDesk> = {}, over: P
     read: noted("read", answers.read ?? (async () => logOf("a line"))),
     propose: noted("propose", answers.propose ?? (async () => plan)),
     plan: noted("plan", answers.plan ?? (async () => plan)),
-    withdraw: noted("withdraw", answers.withdraw ?? (async () => ({ ...plan, state: "cancelled", isOver: true }))),
+    withdraw: noted(
+      "withdraw",
+      answers.withdraw ?? (async () => ({ ...plan, state: "cancelled" as const, isOver: true })),
+    ),
     admit: noted("admit", answers.admit ?? (async () => null)),
   };
   const clock = new HandClock();
