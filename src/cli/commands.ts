@@ -8,6 +8,8 @@ export interface CliCommand {
   readonly usage: string;
   readonly summary: string;
   readonly help: string;
+  /** Its status 0 lets a script go on as approved. */
+  readonly isGate?: true;
   readonly load: () => Promise<CliRun>;
 }
 
@@ -92,6 +94,7 @@ export const cliCommands: readonly CliCommand[] = [
       "countersign approval ask --url URL --action NAME --title TEXT --who PERSON --risk low|medium|high [--parameters FILE]\n  [--digest sha256:HEX] [--reason TEXT] [--author PERSON]… [--idempotency-key KEY] [--keys FILE]… [--timeout 30m]\ncountersign approval verify FILE --keys FILE… --caller NAME --action NAME [--parameters FILE] [--digest sha256:HEX]\n  [--issuer URL] [--at TIME]\ncountersign approval verify FILE --keys FILE… --any-action [--at TIME]",
     summary: "ask the approval service and wait, or check its statement offline",
     help: "ask needs the caller's token in COUNTERSIGN_CALLER_TOKEN. It waits for the decision, checks the statement and prints it. At its\ntimeout, and when it is stopped, it withdraws the request. verify needs only the public keys, and --parameters or --digest; it prints\nthe claims. FILE may be - for the standard input. Both exit with 0 for a valid approval, with 3 for a signed denial, expiry,\nwithdrawal or failure, and with 1 for anything else. See docs/approval-service.md.",
+    isGate: true,
     load: async () => (await import("./approval.ts")).approval,
   },
   {

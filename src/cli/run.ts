@@ -22,7 +22,9 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     process.stderr.write(problem(`There is no command “${word}”.`, "To list all commands: countersign help"));
     return 2;
   }
-  if (rest.includes("--help") || rest.includes("-h")) {
+  // Among further words it may be a value, as in `--title "$TITLE"`.
+  const mayAskForHelp = command.isGate !== true || rest.length <= 2;
+  if (mayAskForHelp && (rest.includes("--help") || rest.includes("-h"))) {
     process.stdout.write(`${command.usage}\n\n${command.help}\n`);
     return 0;
   }

@@ -49,6 +49,14 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
   }
 });
 
+test("Guarantee (statements): a value that reads “-h” or “--help” does not pass for an approval", async () => {
+  const ask = "ask --url http://127.0.0.1:1 --action migrate --who U1 --risk low --title -h";
+  const verify = "verify statement.jwt --keys jwks.json --caller ci --digest sha256:0 --action --help";
+  const cases = { [ask]: 2, [verify]: 2, "verify -h --any-action": 2, "--help": 0, "ask -h": 0 };
+  for (const [words, code] of Object.entries(cases))
+    assert.equal((await runCli(["approval", ...words.split(" ")])).code, code, words);
+});
+
 const caller = { name: "ci", tokenEnv: "CI_TOKEN" };
 
 function configWith(t: TestContext, rules: readonly object[], callers: readonly object[] = [caller]): string {
