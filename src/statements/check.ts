@@ -11,6 +11,8 @@ export interface Expected {
   /** Claim → what it must be. */
   readonly claims: Readonly<Record<string, string | undefined>>;
   readonly now: number;
+  /** Somebody chose `now`, so it may lie before the signing. A machine's own clock may just be slow. */
+  readonly isChosen?: boolean;
 }
 
 export type Verdict =
@@ -19,7 +21,10 @@ export type Verdict =
 
 const invalid = (why: string): Verdict => ({ kind: "invalid", why });
 
-export async function checkStatement(jws: string, { keys, claims: expected, now }: Expected): Promise<Verdict> {
+export async function checkStatement(
+  jws: string,
+  { keys, claims: expected, now, isChosen }: Expected,
+): Promise<Verdict> {
   const signed = await signedBy(jws, keys);
   if (signed.kind === "invalid") return signed;
   for (const [name, wanted] of Object.entries(expected)) {
@@ -27,6 +32,9 @@ export async function checkStatement(jws: string, { keys, claims: expected, now 
     if (wanted !== undefined && given !== wanted)
       return invalid(`It is for something else: its ${name} is “${shown(given)}”, not “${shown(wanted)}”.`);
   }
+  const signedAt = numberAt(signed.claims, 0, "iat") * 1_000;
+  if (signed.kind === "approved" && isChosen === true && now < signedAt)
+    return invalid(`It was signed only at ${new Date(signedAt).toISOString()}, after the time of --at.`);
   const expiresAt = numberAt(signed.claims, 0, "exp") * 1_000;
   if (signed.kind === "approved" && now >= expiresAt)
     return invalid(`It expired at ${plainTime(expiresAt)}. Ask again.`);

@@ -16,6 +16,7 @@ const digest = digestOf({ to: 42 });
 const claims = {
   ...{ iss: "https://bot.example", aud: "ci", jti: "r-4k7m2qx", action: "migrate", digest, parameters_digest: digest },
   ...{ decision: "approved" as const, exp: Date.parse("2030-01-01T00:00:00Z") / 1_000, voters: [{ name: "ben" }] },
+  iat: Date.parse("2029-12-31T23:50:00Z") / 1_000,
 } as const;
 
 test("Guarantee (statements): the offline check exits with 0 only for a valid approval of the named action", async (t) => {
@@ -34,6 +35,8 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
     [good, [...bound, "--caller", "gateway"], 1, /its aud is “ci”, not “gateway”/],
     [good, [...bound, "--issuer", "https://other.example"], 1, /its iss is/],
     [good, [...bound, "--at", "2030-01-01T00:00:00Z"], 1, /It expired at 2030-01-01/],
+    [good, [...bound, "--at", "2029-12-31T23:49:59Z"], 1, /It was signed only at 2029-12-31T23:50:00/],
+    [good, [...bound, "--at", "2029-12-31T23:50:00Z"], 0, /approved/],
     [good, meant, 2, /needs --parameters or --digest/],
     [good, [...bound, "--digest", ""], 2, /--digest is empty/],
     [`${header}.${encoded({ ...claims, exp: claims.exp + 1 })}.${signature}`, bound, 1, /signature is wrong/],

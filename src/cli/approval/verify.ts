@@ -36,7 +36,7 @@ export const verify: CliRun = async (argv) => {
     ...{ iss: values.issuer, aud: values.caller, action: values.action, digest: values.digest },
     parameters_digest: values.parameters === undefined ? undefined : digestOf(parameters.value),
   };
-  const verdict = await checkStatement(jws.trim(), { keys, claims, now });
+  const verdict = await checkStatement(jws.trim(), { keys, claims, now, isChosen: values.at !== undefined });
   if (verdict.kind !== "invalid") process.stdout.write(`${JSON.stringify(verdict.claims, null, 2)}\n`);
   return toldVerdict(verdict);
 };
