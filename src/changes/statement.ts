@@ -1,9 +1,9 @@
 // A caller's action as people read it: every parameter on a line of its own, written so that no value passes for another line.
 import { digestOf } from "../core/digest.ts";
-import { isJsonObject, type Json, mapAt, textAt } from "../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core/json.ts";
 import type { Part } from "../core/message.ts";
 import type { EffectChange } from "../core/plan.ts";
-import { visible } from "../core/visible.ts";
+import { escapeOf, visible } from "../core/visible.ts";
 import type { EffectView } from "./effect.ts";
 import { moreInDiff, valueText } from "./words.ts";
 
@@ -14,7 +14,7 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
   const [caller, action, digest] = [textAt(input, "caller"), textAt(input, "action"), textAt(input, "digest")];
   const parameters = mapAt(input, "parameters");
   const name = `statement on ${action} for ${caller}`;
-  const lines = Object.keys(parameters).length === 0 ? ["(no parameters)"] : linesOf(parameters, "");
+  const lines = parameterLines(parameters);
   const ownDigest = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
   const risk = textAt(input, "risk");
   const parts: Part[] = [
@@ -30,8 +30,16 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
   return {
     ...{ name, exactName: name, recorded: name, sends: name },
     card: () => ({ kind: "parts", parts }),
-    diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${visible(line)}`), ""].join("\n"),
+    diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${line}`), ""].join("\n"),
   };
+}
+
+/** What prose may keep and a value may not: other spaces, selectors and joiners, and the mark by which our own commands are reworded. */
+const misleading = /(?! )[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]|`(?=\/ops )/gu;
+
+function parameterLines(parameters: JsonObject): readonly string[] {
+  if (Object.keys(parameters).length === 0) return ["(no parameters)"];
+  return linesOf(parameters, "").map((line) => visible(line).replace(misleading, escapeOf));
 }
 
 /** Values stay JSON, so that "1" is not 1. */

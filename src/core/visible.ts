@@ -18,7 +18,7 @@ export function visibleLines(text: string): string {
   );
 }
 
-function escapeOf(found: string): string {
+export function escapeOf(found: string): string {
   if (found === "\n") return "\\n";
   if (found === "\r") return "\\r";
   if (found === "\t") return "\\t";

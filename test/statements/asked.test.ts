@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { changeView } from "../../src/changes/view.ts";
 import { statement } from "../../src/commands/statement.ts";
 import type { Asking } from "../../src/core/action.ts";
+import { commandsAs } from "../../src/core/command-text.ts";
 import { digestOfText } from "../../src/core/digest.ts";
 import type { Json } from "../../src/core/json.ts";
 import { effectChanges } from "../../src/core/plan.ts";
@@ -82,6 +83,13 @@ test("no value passes for another line or type, and what the card leaves out is 
   const long = viewOf({ text: `${"x".repeat(300)}END`, list: Array.from({ length: 40 }, (_, index) => index) });
   assert.match(JSON.stringify(long.card()), /whole in the attached diff.*11 more lines are in the attached diff/);
   assert.match(long.diff(), /xEND".*list\[39\]: 39/s);
+});
+
+test("Guarantee (statements): no character of a parameter is unseen, passes for a space, or is reworded on its way", () => {
+  const view = viewOf({ a: "/tmp/a\u00a0/", b: "ok\ufe01\u{e0101}\u2800", c: "say `/ops halt` in Köln" });
+  const lines = ['a: "/tmp/a\\u00A0/"', 'b: "ok\\uFE01\\u{E0101}\\u2800"', 'c: "say \\u0060/ops halt` in Köln"'];
+  assert.ok(commandsAs(view.diff(), "!").endsWith(lines.map((line) => `+ ${line}\n`).join("")), view.diff());
+  assert.ok(JSON.stringify(view.card()).includes(JSON.stringify(lines.join("\n"))));
 });
 
 test("Guarantee (statements): all that people see is in the plan's digest", () => {
