@@ -37,7 +37,7 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
 /** What prose may keep and a value may not: other spaces, selectors and joiners, and the mark by which our own commands are reworded. */
 const misleading = /(?! )[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]|`(?=\/ops )/gu;
 
-function parameterLines(parameters: JsonObject): readonly string[] {
+export function parameterLines(parameters: JsonObject): readonly string[] {
   if (Object.keys(parameters).length === 0) return ["(no parameters)"];
   return linesOf(parameters, "").map((line) => visible(line).replace(misleading, escapeOf));
 }

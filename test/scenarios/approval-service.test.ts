@@ -241,6 +241,8 @@ test("the approval service", async (t) => {
       [{ callback: `${callback}/other` }, 400, /not among the addresses/],
       [{ parameters: { password: "hunter2-hunter2" } }, 422, /the value of parameters.password/],
       [{ parameters: { kubeconfig: `client-key-data: ${"A".repeat(50)}` } }, 422, /kubeconfig-key/],
+      [{ parameters: { "pwd=": { "drop-all": true } } }, 422, /assigned secret in the path of a parameter/],
+      [{ parameters: { eyJabcdefg: { "drop-all": true } } }, 422, /JWT in the path of a parameter/],
       [{ parameters: { text: "x".repeat(70_000) } }, 413, /larger than 65536 bytes/],
       [{ risk: "medium" }, 403, /always needs an approval/],
     ];

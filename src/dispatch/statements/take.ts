@@ -1,4 +1,5 @@
 // `POST /approvals` from its text on: one request for each idempotency key, within the caller's limits.
+import { parameterLines } from "../../changes/statement.ts";
 import { keyName } from "../../commands/statement.ts";
 import { digestOf } from "../../core/digest.ts";
 import { newNonce } from "../../core/ids.ts";
@@ -84,5 +85,8 @@ async function leakIn(handling: Handling, { asked, key }: Call): Promise<Refusal
   // The callback is the admin's own text.
   const { callback: _, ...body } = asked.body;
   const found = credentialsIn({ ...body, "Idempotency-Key": key });
-  return withCredentials(found.length > 0 ? found : await handling.credentialsIn(JSON.stringify(body, null, 1)));
+  if (found.length > 0) return withCredentials(found);
+  // Keys that pass one by one may be redacted once the card joins them.
+  const joined = parameterLines(asked.parameters).flatMap((line) => credentialsIn(line, "the path of a parameter"));
+  return withCredentials(joined.length > 0 ? joined : await handling.credentialsIn(JSON.stringify(body, null, 1)));
 }
