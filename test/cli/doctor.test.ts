@@ -464,3 +464,13 @@ test("the bot must be able to act as its accounts, and the printed rights let it
   writeFileSync(file, `${readFileSync(file, "utf8")}schedules: { account: reports }\n`);
   assert.match((await doctor()).out, /^FAIL {2}accounts in sample: The bot may not impersonate userextras/m);
 });
+
+test("a caller of the approval service without a token fails, and no token is shown", async (t) => {
+  const more = "approval-service: { issuer: https://bot.example, callers: [{ name: ci, tokenEnv: CI_TOKEN }] }\n";
+  const { doctor } = await house(t, { more });
+  const [without, given] = [await doctor(), await doctor({ CI_TOKEN: "a-token-of-enough-length" })];
+  assert.deepEqual([without.code, given.code], [1, 0]);
+  assert.match(without.out, /FAIL +approval service.*CI_TOKEN is not set.*openssl rand/s);
+  assert.match(given.out, /approval service.*Each caller has its own token: ci\./);
+  assert.doesNotMatch(given.out, /a-token-of/);
+});

@@ -1,0 +1,72 @@
+// In Slack's HTTP mode one port serves Slack, agents and callers; `policy apply` switches the approval service on.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { test } from "node:test";
+import { rereading } from "../../demo/bot.ts";
+import { callerRule } from "../../demo/caller.ts";
+import { runbookSections } from "../../demo/runbooks.ts";
+import { startBot } from "../../src/main.ts";
+import { silent } from "../store/samples.ts";
+import { startAgentTown } from "../support/agents.ts";
+import { callerAt, callerTokens } from "../support/caller.ts";
+import { callTool, refusalOf, textOf } from "../support/mcp.ts";
+import { pace } from "../support/procedures.ts";
+import { approve, ask, cardOf, oneApproval, tell } from "../support/talk.ts";
+import { ana, ben, identitySecrets } from "../support/town.ts";
+
+const withCaller = (config: string, tokenEnv: string): string =>
+  `${config.replace("  rules:\n", `  rules:\n${callerRule("groups: engineers")}`)}approval-service:
+  issuer: https://bot.example
+  callers: [{ name: gateway, tokenEnv: ${tokenEnv} }]
+`;
+
+test("the approval service in HTTP mode", async (t) => {
+  const town = await startAgentTown(t, { config: (text) => oneApproval(text) + runbookSections });
+  await town.stopBot();
+  const { botToken, apiUrl, signingSecret } = town.slack;
+  const secrets = { botToken, apiUrl, signingSecret, appToken: null, named: callerTokens, identity: identitySecrets };
+  const restarted = Promise.withResolvers<void>();
+  let starts = 0;
+  const info = (message: string): void => {
+    if (message === "countersign is listening") starts += 1;
+    if (starts === 2) restarted.resolve();
+  };
+  const bot = await startBot({ ...rereading(town.configFile), log: { ...silent, info }, secrets, pace });
+  town.slack.setApp({ requestUrl: `${town.baseUrl}/slack/events` });
+  const gateway = callerAt(() => bot.port, "gateway");
+
+  await t.test("Guarantee (statements): a caller gets in only once its configuration is approved", async () => {
+    const before = readFileSync(town.configFile, "utf8");
+    const offer = (tokenEnv: string) => {
+      writeFileSync(town.configFile, withCaller(before, tokenEnv));
+      return bot.reload();
+    };
+    await offer("UNSET");
+    assert.match(await tell(town, ana, "policy apply because pipelines ask"), /UNSET is not set/);
+    await offer("TOKEN_GATEWAY");
+    const card = await ask(town, ana, "policy apply because pipelines ask");
+    assert.equal((await gateway.ask()).refusal?.message, "The approval service is off.");
+    await approve(town, ben, card);
+    await restarted.promise;
+    assert.equal((await gateway.get("r-0000000")).refusal?.code, "no-such-request");
+  });
+
+  await t.test("a poll that waits is answered at the decision", async () => {
+    const { id } = await gateway.ask();
+    const polled = gateway.decided(id);
+    await approve(town, ben, await cardOf(town, id));
+    assert.equal((await polled).state, "approved");
+  });
+
+  await t.test("Guarantee (statements): no agent and no schedule makes or ends a caller's request", async () => {
+    const agent = { url: town.mcpUrl, token: town.tokenFor(ana) };
+    assert.match(textOf(await callTool(agent, "status", { target: "checkout" })), /shop\/checkout/);
+    const command = "statement gateway migrate low";
+    const proposed = await callTool(agent, "propose_change", { command, reason: "it is due", idempotency_key: "k" });
+    assert.equal(refusalOf(proposed), "no-such-verb");
+    const { id } = await gateway.ask();
+    assert.equal(refusalOf(await callTool(agent, "withdraw_plan", { plan_id: id })), "no-such-request");
+    assert.match(await tell(town, ana, `schedule "${command}" daily at 03:00`), /Unknown command “statement”/);
+  });
+  await bot.stop();
+});
