@@ -16,6 +16,7 @@ const digest = digestOf({ to: 42 });
 const claims = {
   ...{ iss: "https://bot.example", aud: "ci", jti: "r-4k7m2qx", action: "migrate", digest, parameters_digest: digest },
   ...{ decision: "approved" as const, exp: Date.parse("2030-01-01T00:00:00Z") / 1_000, voters: [{ name: "ben" }] },
+  iat: Date.parse("2029-12-31T23:50:00Z") / 1_000,
 } as const;
 
 test("Guarantee (statements): the offline check exits with 0 only for a valid approval of the named action", async (t) => {
@@ -34,6 +35,8 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
     [good, [...bound, "--caller", "gateway"], 1, /its aud is “ci”, not “gateway”/],
     [good, [...bound, "--issuer", "https://other.example"], 1, /its iss is/],
     [good, [...bound, "--at", "2030-01-01T00:00:00Z"], 1, /It expired at 2030-01-01/],
+    [good, [...bound, "--at", "2029-12-31T23:49:59Z"], 1, /It was signed only at 2029-12-31T23:50:00/],
+    [good, [...bound, "--at", "2029-12-31T23:50:00Z"], 0, /approved/],
     [good, meant, 2, /needs --parameters or --digest/],
     [good, [...bound, "--digest", ""], 2, /--digest is empty/],
     [`${header}.${encoded({ ...claims, exp: claims.exp + 1 })}.${signature}`, bound, 1, /signature is wrong/],
@@ -47,6 +50,14 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
     assert.deepEqual([ran.code, ran.out !== ""], [code, code === 0], ran.err);
     assert.match(ran.err, says);
   }
+});
+
+test("Guarantee (statements): a value that reads “-h” or “--help” does not pass for an approval", async () => {
+  const ask = "ask --url http://127.0.0.1:1 --action migrate --who U1 --risk low --title -h";
+  const verify = "verify statement.jwt --keys jwks.json --caller ci --digest sha256:0 --action --help";
+  const cases = { [ask]: 2, [verify]: 2, "verify -h --any-action": 2, "--help": 0, "ask -h": 0 };
+  for (const [words, code] of Object.entries(cases))
+    assert.equal((await runCli(["approval", ...words.split(" ")])).code, code, words);
 });
 
 const caller = { name: "ci", tokenEnv: "CI_TOKEN" };
