@@ -3,6 +3,7 @@
 import { drillVerb } from "../core/drill.ts";
 import { isInWindow } from "../core/freezes.ts";
 import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../core/policy.ts";
+import { statementVerb } from "../core/statement.ts";
 import { decideForAgent } from "./for-agents.ts";
 import { isInForce } from "./freeze.ts";
 import { withGlass } from "./glass-decision.ts";
@@ -124,7 +125,7 @@ const alwaysCountersigned: ReadonlySet<string> = new Set([
   "schedule",
   "window open",
   "access review start",
-  "statement",
+  statementVerb,
 ]);
 
 /** What is answered or done at once cannot wait for votes; to answer it without them would be to forget the rule. */

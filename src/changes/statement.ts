@@ -8,6 +8,8 @@ import type { EffectView } from "./effect.ts";
 import { moreInDiff, valueText } from "./words.ts";
 
 const linesShown = 30;
+/** In characters. */
+const longLinesShown = 2_000;
 
 /** What differs from other effects. Its place, lock and digest are theirs. */
 export function statementView({ input }: EffectChange): Partial<EffectView> {
@@ -23,7 +25,7 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
       icon: risk === "low" || risk === "medium" ? risk : "high",
       text: ["Action ", { kind: "code", text: action }, `. ${caller} calls its risk ${risk}.`],
     },
-    { kind: "code", text: lines.slice(0, linesShown).map(valueText).join("\n") },
+    { kind: "code", text: shownLines(lines).join("\n") },
     ...(lines.length > linesShown ? [moreInDiff(lines.length - linesShown)] : []),
     ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [ownDigest] } as const]),
   ];
@@ -32,6 +34,17 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
     card: () => ({ kind: "parts", parts }),
     diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${line}`), ""].join("\n"),
   };
+}
+
+/** People approve these values, so long ones are whole too while the card has room. */
+function shownLines(lines: readonly string[]): readonly string[] {
+  let room = longLinesShown;
+  return lines.slice(0, linesShown).map((line) => {
+    const short = valueText(line);
+    if (short === line || line.length > room) return short;
+    room -= line.length;
+    return line;
+  });
 }
 
 /** What prose may keep and a value may not: other spaces, selectors and joiners, and the mark by which our own commands are reworded. */

@@ -20,24 +20,32 @@ import type { Base, Secrets } from "./base.ts";
 const shortestToken = 16;
 
 /** None where the service is off. Throws where a caller could not work, or could pass for another. */
-export function callersOf({ file, clusters }: Config, { named }: Pick<Secrets, "named">): readonly KnownCaller[] {
-  const callers = (sectionIn(serviceSection, file)?.callers ?? []).map((caller) => ({
-    ...caller,
-    token: named?.(caller.tokenEnv)?.trim() ?? "",
-  }));
-  for (const { name, tokenEnv, token, clusters: about } of callers) {
-    if (token.length < shortestToken || !/^[\x21-\x7e]+$/.test(token))
-      throw new Error(
-        `${tokenEnv} is ${token === "" ? "not set" : "unfit"}: the caller ${name} needs a token of ${shortestToken} or more ASCII characters without spaces`,
-      );
-    const twin = callers.find((one) => one.token === token && one.name !== name);
-    if (twin !== undefined)
-      throw new Error(`${tokenEnv} and ${twin.tokenEnv} hold the same token: each caller needs its own`);
-    const lost = about.find((one) => !clusters.some((cluster) => cluster.name === one));
-    if (lost !== undefined)
-      throw new Error(`The caller ${name} is about the cluster “${lost}”, which is not configured`);
-  }
+export function callersOf(config: Config, secrets: Pick<Secrets, "named">): readonly KnownCaller[] {
+  const callers = withTokens(config, secrets);
+  const why = callers.map((caller) => whyUnfit(caller, callers, config)).find((one) => one !== null);
+  if (why !== undefined) throw new Error(why);
   return callers;
+}
+
+/** A replica may lack the token of a caller that was accepted at another one. It still serves the other callers. */
+export function fitCallersOf(config: Config, secrets: Pick<Secrets, "named">): readonly KnownCaller[] {
+  const callers = withTokens(config, secrets);
+  return callers.filter((caller) => whyUnfit(caller, callers, config) === null);
+}
+
+function withTokens({ file }: Config, { named }: Pick<Secrets, "named">): readonly KnownCaller[] {
+  const callers = sectionIn(serviceSection, file)?.callers ?? [];
+  return callers.map((caller) => ({ ...caller, token: named?.(caller.tokenEnv)?.trim() ?? "" }));
+}
+
+function whyUnfit(caller: KnownCaller, all: readonly KnownCaller[], { clusters }: Config): string | null {
+  const { name, tokenEnv, token } = caller;
+  if (token.length < shortestToken || !/^[\x21-\x7e]+$/.test(token))
+    return `${tokenEnv} is ${token === "" ? "not set" : "unfit"}: the caller ${name} needs a token of ${shortestToken} or more ASCII characters without spaces`;
+  const twin = all.find((one) => one.token === token && one.name !== name);
+  if (twin !== undefined) return `${tokenEnv} and ${twin.tokenEnv} hold the same token: each caller needs its own`;
+  const lost = caller.clusters.find((one) => !clusters.some((cluster) => cluster.name === one));
+  return lost === undefined ? null : `The caller ${name} is about the cluster “${lost}”, which is not configured`;
 }
 
 /** The same, and their certificates can be read. */
@@ -70,7 +78,7 @@ export function serviceRoutes(base: Base, { handling }: Dispatch): readonly Rout
   if (statements === undefined) throw new Error("dispatch was opened without statements");
   checkedCallers(inForce(), secrets);
   const service = approvalServiceOf(handling, statements);
-  return approvalRoutes({ service, clock, jwks: keysOf(base).jwks, callers: () => callersOf(inForce(), secrets) });
+  return approvalRoutes({ service, clock, jwks: keysOf(base).jwks, callers: () => fitCallersOf(inForce(), secrets) });
 }
 
 const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) => {

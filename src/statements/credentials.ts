@@ -1,6 +1,6 @@
 // Credentials in what a caller sends. What the card would redact is refused too: people must see all that they approve.
 import { credentialKinds } from "../core/credentials.ts";
-import { isJsonObject, type Json } from "../core/json.ts";
+import { isJsonObject, type Json, textAt } from "../core/json.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { redact } from "../core/secrets.ts";
 
@@ -17,11 +17,18 @@ export function credentialsIn(value: Json, path = ""): readonly string[] {
     const inKey = credentialsIn(key, `a key of ${path || "the body"}`);
     if (inKey.length > 0) return inKey;
     const here = `${path}${path === "" ? "" : "."}${/^[\w-]{1,40}$/.test(key) ? key : "…"}`;
-    const isNamed = typeof one === "string" && one !== "" && secretKey.test(key.toLowerCase().replace(/[^a-z]/g, ""));
-    if (isNamed) return [`the value of ${here}`];
+    // As in a container's `env`: { name: DB_PASSWORD, value: … }.
+    const name = key === "value" ? textAt(value, "name") : key;
+    if (holdsValue(one) && secretKey.test(name.toLowerCase().replace(/[^a-z]/g, ""))) return [`the value of ${here}`];
     // Some shapes need the key before them, as the card's line has it.
     return credentialsIn(typeof one === "string" && kindsIn(one).length === 0 ? `${key}: ${one}` : one, here);
   });
+}
+
+/** A switch holds none, and an object usually says where the secret is kept. */
+function holdsValue(value: Json): boolean {
+  if (Array.isArray(value)) return value.some(holdsValue);
+  return typeof value === "number" || (typeof value === "string" && value !== "");
 }
 
 /** Also as the card writes it, where quotes and line ends are escapes. */

@@ -5,7 +5,7 @@ import { type TestContext, test } from "node:test";
 import { readConfig } from "../../src/cli/settings.ts";
 import { digestOf } from "../../src/core/digest.ts";
 import { startParts } from "../../src/core/policy-sections.ts";
-import { checkedCallers } from "../../src/main/approval-service.ts";
+import { checkedCallers, fitCallersOf } from "../../src/main/approval-service.ts";
 import { statementKeys } from "../../src/statements/keys.ts";
 import { written } from "../support/written.ts";
 import { runCli } from "./capture.ts";
@@ -107,4 +107,13 @@ test("callers that could not work, or could pass for each other, are refused wit
   assert.throws(() => start([{ ...caller, validFor: "2d" }]), /from 1m to 24h/);
   assert.throws(() => start([{ ...caller, callbacks: ["http://ci.example/hook"] }]), /Write https/);
   assert.throws(() => start([{ ...caller, caFile: "nowhere.pem" }]), /caFile of the caller ci/);
+});
+
+test("a replica that lacks one caller's token serves the others, and never takes an empty one", (t) => {
+  const config = readConfig(configWith(t, [{ allow: true }], [caller, { name: "cd", tokenEnv: "OTHER" }]));
+  const fit = fitCallersOf(config, { named: (name) => (name === "OTHER" ? undefined : "a-token-of-enough-length") });
+  assert.deepEqual(
+    fit.map(({ name }) => name),
+    ["ci"],
+  );
 });

@@ -61,6 +61,8 @@ test("Guarantee (statements): credentials, and what a card would redact, are fou
     [{ env: [{ value: token }] }, ["GitHub token in env[0].value"]],
     [{ env: { [token]: 1 } }, ["GitHub token in a key of env"]],
     [{ DB_PASSWORD: "hunter2" }, ["the value of DB_PASSWORD"]],
+    [{ password: 12345678, apiKey: ["abc"] }, ["the value of password", "the value of apiKey"]],
+    [{ env: [{ name: "DB_PASSWORD", value: "hunter2" }] }, ["the value of env[0].value"]],
     [{ run: "x pwd=$(evil)" }, ["assigned secret in run"]],
     [{ Authorization: "Basic YW5hOnNlY3JldA==" }, ["basic credentials in Authorization"]],
     [{ secret: "db-login", page_token: "abc", resetPassword: true, password: "" }, []],
@@ -80,7 +82,8 @@ test("no value passes for another line or type, and what the card leaves out is 
   assert.deepEqual(tricky.diff().split("\n").slice(1, -1), [
     ...['+ a: "1\\nb: 2"', '+ ["c.d"]: 1', '+ c.d: "1\\u202E"', "+ e: []"],
   ]);
-  const long = viewOf({ text: `${"x".repeat(300)}END`, list: Array.from({ length: 40 }, (_, index) => index) });
+  assert.match(JSON.stringify(viewOf({ ["k".repeat(128)]: { ["l".repeat(100)]: "seen" } }).card()), /seen/);
+  const long = viewOf({ text: `${"x".repeat(3_000)}END`, list: Array.from({ length: 40 }, (_, index) => index) });
   assert.match(JSON.stringify(long.card()), /whole in the attached diff.*11 more lines are in the attached diff/);
   assert.match(long.diff(), /xEND".*list\[39\]: 39/s);
 });

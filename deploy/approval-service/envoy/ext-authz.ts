@@ -33,7 +33,7 @@ export function extAuthz(env: NodeJS.ProcessEnv): Server {
     const message = plainMessage(body);
     if (message === null) return [400, "Send one JSON-RPC message, with each key once and no very large number."];
     if (message.method !== "tools/call") return [200, ""];
-    const { name: tool, arguments: parameters = {} } = message.params ?? {};
+    const [tool, parameters] = [message.params?.name, message.params?.arguments ?? {}];
     if (typeof tool !== "string" || !hasOnly(message.params, ["name", "arguments", "_meta"]))
       return [400, "A tool call has only “name”, “arguments” and “_meta”."];
     if (tool !== "" && openTools.includes(tool)) return [200, ""];

@@ -92,8 +92,8 @@ async function decided(service: Service, first: Answer, signal: AbortSignal): Pr
     said = textAt(answer.body, "says");
     answer = await send(service, { method: "GET", path: `${path}?wait=25` }, signal);
   }
-  if ("body" in answer || !signal.aborted) return answer;
-  say(`No decision on ${id} before the timeout or the signal. Withdrawing it.`);
+  if ("body" in answer) return answer;
+  say(`${signal.aborted ? `No decision on ${id} before the timeout or the signal.` : answer.why} Withdrawing it.`);
   return send(service, { method: "POST", path: `${path}/withdraw` }, AbortSignal.timeout(5_000));
 }
 
