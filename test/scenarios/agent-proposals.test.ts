@@ -22,6 +22,8 @@ const idOf = (result: Json): string => textAt(result, "structuredContent", "plan
 const stateOf = (result: Json): string => textAt(result, "structuredContent", "state");
 const withdraw = (by: Speaker, id: string) => callTool(by, "withdraw_plan", { plan_id: id });
 const scale = (replicas: number) => `scale shop/search ${replicas}`;
+const flags = (value: string) =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: flags, namespace: shop }\ndata: { fast: "${value}" }\n`;
 const cards = () =>
   town.slack.messages(town.slack.channel("#platform-approvals")?.id ?? "").filter((one) => one.threadTs === undefined);
 const cardWith = (id: string, words: string) =>
@@ -63,9 +65,7 @@ describe("proposals", () => {
   });
 
   test("a key is one agent's own, and holds its manifest too", async () => {
-    const manifest = (value: string) =>
-      `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: flags, namespace: shop }\ndata: { fast: "${value}" }\n`;
-    const apply = (value: string) => propose(agent(ben), "apply", { manifest: manifest(value), idempotency_key: "k1" });
+    const apply = (value: string) => propose(agent(ben), "apply", { manifest: flags(value), idempotency_key: "k1" });
     const id = idOf(await apply("yes"));
     assert.equal(idOf(await apply("yes")), id);
     assert.equal(refusalOf(await apply("no")), "key-reused");
@@ -97,6 +97,19 @@ describe("proposals", () => {
     const later = idOf(await loop(8));
     assert.notEqual(later, id);
     await withdraw(agent(chloe), later);
+  });
+
+  test("a loop is one card also where the plan holds its own id, and a denial stands for a manifest too", async () => {
+    const run = async () => idOf(await propose(agent(chloe), "run data/cronjob/nightly-load"));
+    const job = await run();
+    assert.equal(await run(), job);
+    await withdraw(agent(chloe), job);
+    const apply = (value: string) => propose(agent(chloe), "apply", { manifest: flags(value) });
+    const card = await cardOf(town, idOf(await apply("yes")));
+    await town.vote(finn, card, "deny", "not now");
+    await cardSays(town, card, /denied/);
+    assert.equal(stateOf(await apply("yes")), "denied");
+    assert.equal(stateOf(await withdraw(agent(chloe), idOf(await apply("no")))), "cancelled");
   });
 
   test("what a person types is not their agent's request", async () => {

@@ -4,7 +4,7 @@ import { canonicalJson } from "../../core/digest.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { type Json, mapAt } from "../../core/json.ts";
 import { fullName, type KubeObject } from "../../core/kube.ts";
-import { changedObjects, objectChanges, type PreviewedChange } from "../../core/plan.ts";
+import { changedObjects, objectChanges, type PreviewedChange, shownOf } from "../../core/plan.ts";
 import type { RequestReads } from "../../core/ports/store.ts";
 import type { Request, RequestState } from "../../core/request.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -68,7 +68,7 @@ function isSame(first: Request, next: Request): boolean {
 }
 
 /** The title and the fields too: the same words may mean another change by now, such as a rollback to another revision. */
-export function isSameChange(first: Request, next: Request): boolean {
+function isSameChange(first: Request, next: Request): boolean {
   return (
     first.isUnreadable !== true &&
     first.plan.title === next.plan.title &&
@@ -76,6 +76,21 @@ export function isSameChange(first: Request, next: Request): boolean {
     canonicalJson(objectsOf(first).map(meaningOf)) === canonicalJson(objectsOf(next).map(meaningOf))
   );
 }
+
+/**
+ * For agents the command and the title count, not the fields: many plans hold their own id, time or reason. Of a manifest only what
+ * its card showed outlasts the request's end, and of a Secret nothing.
+ */
+export function isSameProposal(first: Request, next: Request): boolean {
+  if (first.isUnreadable === true || first.plan.title !== next.plan.title.replaceAll(next.id, first.id)) return false;
+  if (!isErased(first)) return JSON.stringify(sorted(first)) === JSON.stringify(sorted(next));
+  const shown = (request: Request) => objectsOf(request).map((one) => meaningOf({ ...one, ...shownOf(one) }));
+  return objectsOf(first).length > 0 && canonicalJson(shown(first)) === canonicalJson(shown(next));
+}
+
+/** Whether the store has dropped its arguments, as it does with every manifest. */
+export const isErased = ({ plan, invocation }: Request): boolean =>
+  plan.sensitive && Object.keys(invocation.args).length === 0;
 
 function sorted({ invocation }: Request): readonly unknown[] {
   return [invocation.verb, ...Object.entries(invocation.args).sort(([one], [other]) => (one < other ? -1 : 1))];

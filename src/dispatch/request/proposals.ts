@@ -5,7 +5,7 @@ import type { RequestReads, Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/request.ts";
 import type { Deps } from "../deps.ts";
-import { isSameChange, isStillMeant, underWay, waiting } from "./asked-before.ts";
+import { isSameProposal, isStillMeant, underWay, waiting } from "./asked-before.ts";
 import { cardOf } from "./messages.ts";
 
 const hourMs = 3_600_000;
@@ -68,7 +68,7 @@ async function repeated(requests: RequestReads, next: Request, limits: Limits): 
   const open = await requests.list({ object, states: [...waiting, ...underWay], limit: limits.openProposals + 20 });
   const denied = await requests.list({ object, states: ["denied"], limit: limits.proposalsPerHour });
   const isLike = (one: Request) =>
-    one.requester.agent?.client === next.requester.agent?.client && isSameChange(one, next);
+    one.requester.agent?.client === next.requester.agent?.client && isSameProposal(one, next);
   for (const one of open.filter(isLike)) if (await isStillMeant(requests, one, next)) return one;
   return denied.find((one) => isLike(one) && next.createdAt - (one.endedAt ?? 0) < hourMs) ?? null;
 }
