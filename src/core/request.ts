@@ -182,6 +182,8 @@ export interface Request {
   readonly looking?: readonly Looking[];
   /** When the plan's next stage was asked for, or refused; absent until then, and where nothing follows. */
   readonly followUpAskedAt?: number;
+  /** The request of that stage. */
+  readonly followUpId?: RequestId;
   /** The last time that it was opened without its missing approvals; absent when it never was. */
   readonly brokenGlass?: BrokenGlass;
   /** Whether something keeps it from starting, which `says` names; means nothing but while it is approved. */

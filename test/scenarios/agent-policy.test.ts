@@ -99,8 +99,14 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
     subjects,
     roleRef: { apiGroup, kind: "ClusterRole", name: "lab" },
   });
-  await approve(town, finn, await proposed("apply", { manifest }));
+  const first = await proposed("apply", { manifest });
+  const firstNow = (more = {}) => call("get_plan", { plan_id: idOf(first), ...more });
+  assert.match(await firstNow(), /^Plan .* only the first part of your manifest/);
+  await approve(town, finn, first);
+  const ended = await firstNow({ wait_seconds: 30 });
   const next = await town.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
+  assert.match(ended, new RegExp(`^Plan .*: done\\. Only the first part .* The rest is the plan ${idOf(next)}`));
+  assert.match(await call("get_plan", { plan_id: idOf(next) }), /Apply ConfigMap inside/);
   assert.match(await tell(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
   await tell(town, ana, `cancel ${idOf(next)}`);
 });
@@ -148,6 +154,7 @@ test("Guarantee (agents): an agent's schedule skips its time during a halt of ag
   const card = await proposed('schedule "scale search 6" cron 0 * * * *');
   await approve(town, finn, card);
   await cardSays(town, card, /is done and verified/);
+  assert.match(await call("get_plan", { plan_id: idOf(card) }), /^Plan .*: done\. The schedule is set\./);
   await done("halt agents because of the night");
   await nextHour();
   await shows(/skipped .*Agents are halted/);

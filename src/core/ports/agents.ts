@@ -37,7 +37,12 @@ export interface PlanView {
   readonly version: number;
   readonly digest: Digest;
   readonly state: RequestState;
+  /** False also while the rest of its manifest is still to be asked for. */
   readonly isOver: boolean;
+  /** What `done` means: all is read back; a manifest's first stage is; a call was only answered; a schedule is set. */
+  readonly reach: "whole" | "first-part" | "answer" | "schedule";
+  /** The request for the rest of its manifest, once that is stored. */
+  readonly nextPlan: RequestId | null;
   readonly title: string;
   /** What it waits for, how it ended, or what was read back. */
   readonly says: string;

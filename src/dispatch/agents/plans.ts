@@ -6,9 +6,11 @@ import type { Agent } from "../../core/agent.ts";
 import { credentialKinds, credentialRefusal } from "../../core/credentials.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
+import { procedureIn } from "../../core/plan.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
+import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { isOver, type Request, standingVotes } from "../../core/request.ts";
+import { awaitsFollowUp, isOver, type Request, standingVotes } from "../../core/request.ts";
 import { waitingOf } from "../decide/standings.ts";
 import type { Handling } from "../handle.ts";
 import { transition } from "../request/transition.ts";
@@ -23,7 +25,8 @@ export async function planOf(handling: Handling, person: Person, id: string, wai
     const found = await ownPlan(handling, person, id);
     if (isRefusal(found)) return found;
     const left = until - clock.now();
-    if (wait === undefined || wait.signal.aborted || left <= 0 || isOver(found.request)) return viewOf(handling, found);
+    if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request))
+      return viewOf(handling, found);
     await clock.wait(Math.min(pause, left), wait.signal);
   }
 }
@@ -80,7 +83,9 @@ async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<Plan
   const { missing, eligible } = await waitingOf(deps.people, request);
   return {
     ...{ id, version, state, agent, createdAt, expiresAt, endedAt, digest: plan.digest, title: plan.title },
-    isOver: isOver(request),
+    isOver: hasEnded(request),
+    reach: reachOf(request),
+    nextPlan: request.followUpId ?? null,
     says: missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`,
     diff: diffAttachment(plan, id)[0]?.text ?? "",
     risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
@@ -94,4 +99,12 @@ async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<Plan
     timesProposed: request.proposed?.count ?? 1,
     link: deps.linkTo(request.card),
   };
+}
+
+const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollowUp(request);
+
+function reachOf({ plan }: Request): PlanView["reach"] {
+  if (plan.followUp !== null) return "first-part";
+  if (plan.changes.some(isOnlyAnswered)) return "answer";
+  return procedureIn(plan)?.repeat ? "schedule" : "whole";
 }

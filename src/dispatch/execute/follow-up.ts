@@ -40,7 +40,8 @@ export async function askFollowUp(
     const current = await tx.requests.get(id);
     if (current === null) return;
     // From here on the store keeps nothing of the manifest.
-    const next = { ...current, revision: current.revision + 1, followUpAskedAt: deps.clock.now() };
+    const known = typeof asked === "string" ? { followUpId: asked } : {};
+    const next = { ...current, ...known, revision: current.revision + 1, followUpAskedAt: deps.clock.now() };
     if (!(await tx.requests.replace(next, current.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
   });
@@ -60,7 +61,7 @@ async function tellRefused(tx: Tx, first: Request, refusal: Refusal): Promise<vo
   });
 }
 
-async function askNext(handling: Handling, first: Request): Promise<Refusal | null> {
+async function askNext(handling: Handling, first: Request): Promise<RequestId | Refusal | null> {
   const { deps } = handling;
   if (first.isUnreadable === true) return unreadable(first);
   const { followUp } = first.plan;
@@ -106,5 +107,7 @@ async function askNext(handling: Handling, first: Request): Promise<Refusal | nu
     incident: first.incident,
     deliveryKey: `follow-up:${first.id}`,
   });
-  return isRefusal(next) ? next : null;
+  if (isRefusal(next)) return next;
+  if (!("kind" in next)) return next.id;
+  return next.kind === "seen" ? next.waiting : next.first.id;
 }

@@ -2,9 +2,10 @@
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import { z } from "zod";
 import type { PlanView } from "../../core/ports/agents.ts";
-import { type RequestState, requestStates } from "../../core/request.ts";
+import { requestStates } from "../../core/request.ts";
 import { redact } from "../../core/secrets.ts";
 import { block, dataLines, dataNotice, seen } from "./data.ts";
+import { meaningOf } from "./meaning.ts";
 import { type PagePlace, packed, pageNotice, pieces } from "./pages.ts";
 
 const words = z.string();
@@ -28,6 +29,7 @@ export const planSchema = z.object({
   state: z.enum(requestStates),
   is_over: z.boolean(),
   next: words.describe("What the state means, and what to do."),
+  next_plan_id: words.describe("The plan for the rest of a manifest that is applied in two stages.").optional(),
   times_proposed: z.number(),
   created_at: words,
   expires_at: words.describe("Until when people can approve."),
@@ -39,26 +41,6 @@ export const planSchema = z.object({
 });
 
 export type PlanPage = z.infer<typeof untrusted>;
-
-const waits = "Nothing has changed yet. People approve in Slack; you can't. Call get_plan with wait_seconds to wait.";
-const runs = "Call get_plan with wait_seconds for the result.";
-const unsure = "Tell your user, and read the current state before you propose anything else.";
-
-const meanings: Readonly<Record<RequestState, string>> = {
-  planned: waits,
-  pending: waits,
-  approved: `It is approved and has not started yet. ${runs}`,
-  executing: `It is running. ${runs}`,
-  verifying: `It was applied, and the result is being read back. ${runs}`,
-  done: "It was applied, and the result was read back as planned.",
-  failed: `It failed, and parts of it may have been applied. ${unsure}`,
-  unconfirmed: `It was applied, but the result could not be confirmed. ${unsure}`,
-  unknown: `It was interrupted, and a person must check what was applied. ${unsure}`,
-  superseded: `A later change took over before its result was confirmed. ${unsure}`,
-  denied: "It was denied and did not run. Tell your user, and don't propose it again.",
-  expired: "It expired and did not run. Ask your user before you propose it again.",
-  cancelled: "It was withdrawn or cancelled.",
-};
 
 /** A page holds it twice, as text and as structure, with the title and our sentences: together they stay below `pageBytes`. */
 const entriesBytes = 3_000;
@@ -108,9 +90,10 @@ export function planResult(plan: PlanView, page: PlanPage, at: PagePlace & { rea
   const [more] = pageNotice(at, "get_plan");
   const structuredContent: z.infer<typeof planSchema> = {
     ...{ plan_id: plan.id, version: plan.version, digest: plan.digest, state: plan.state, is_over: plan.isOver },
-    ...{ next: meanings[plan.state], times_proposed: plan.timesProposed },
+    ...{ next: meaningOf(plan), times_proposed: plan.timesProposed },
     ...{ created_at: moment(plan.createdAt), expires_at: moment(plan.expiresAt) },
     ...(plan.endedAt === null ? {} : { ended_at: moment(plan.endedAt) }),
+    ...(plan.nextPlan === null ? {} : { next_plan_id: plan.nextPlan }),
     ...(plan.link === null ? {} : { link: plan.link }),
     ...(more === undefined ? {} : { more }),
     ...(at.nextCursor === null ? {} : { next_cursor: at.nextCursor }),
@@ -132,7 +115,7 @@ export function planText(plan: PlanView, page: PlanPage, mark: string): string {
     ...(page.diff === "" ? [] : ["Diff:", page.diff.replace(/\n$/, "")]),
   ];
   return [
-    `Plan ${plan.id}: ${plan.state}. ${meanings[plan.state]}`,
+    `Plan ${plan.id}: ${plan.state}. ${meaningOf(plan)}`,
     `Version ${plan.version}, digest ${plan.digest}.`,
     ...(isOpen ? [`People can approve until ${moment(plan.expiresAt)}.`] : []),
     ...(plan.timesProposed > 1 ? [`You proposed this change ${plan.timesProposed} times. It has one card.`] : []),

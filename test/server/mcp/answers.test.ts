@@ -164,6 +164,16 @@ test("kept pages are bounded: an agent's loop drops its own first, and an endles
   assert.match(JSON.stringify(kept.page(asked("ana"), `13.${mostPages}`)), /Page 200 of 300\. Only 200 pages are kept/);
 });
 
+test("done promises no more than was done", async (t) => {
+  const next = async (more: Partial<PlanView>) => {
+    const { ana } = await bench(t, { plan: async () => ({ ...plan, state: "done", isOver: true, ...more }) });
+    return textAt(await callTool(ana, "get_plan", { plan_id: plan.id }), "structuredContent", "next");
+  };
+  assert.match(await next({ reach: "answer" }), /was not read back/);
+  assert.match(await next({ reach: "first-part" }), /The rest could not be requested/);
+  assert.match(await next({ reach: "first-part", isOver: false }), /The rest is being planned/);
+});
+
 test("a plot is told as numbers that keep its spikes and gaps", () => {
   const points = Array.from({ length: 61 }, (_, at) => [at * 60_000, at < 5 ? null : at === 31 ? 0.5 : 0.01] as const);
   const picture = {
