@@ -70,6 +70,7 @@ describe("proposals", () => {
     assert.equal(idOf(await apply("yes")), id);
     assert.equal(refusalOf(await apply("no")), "key-reused");
     await withdraw(agent(ben), id);
+    assert.match(textOf(await apply("no")), new RegExp(`^Plan ${id}: cancelled.* If you sent another manifest now`));
   });
 
   test("Guarantee (agents): A loop of proposals is one card with a count, also after a denial.", async () => {

@@ -43,6 +43,8 @@ export interface PlanView {
   readonly reach: "whole" | "first-part" | "answer" | "schedule";
   /** The request for the rest of its manifest, once that is stored. */
   readonly nextPlan: RequestId | null;
+  /** A key found it after its manifest was erased, so the proposal may have held another one. */
+  readonly isUncompared?: true;
   readonly title: string;
   /** What it waits for, how it ended, or what was read back. */
   readonly says: string;

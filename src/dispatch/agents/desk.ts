@@ -35,8 +35,10 @@ export function agentDesk(handling: Handling, accountOf: AccountOf): AgentDesk {
       }),
     propose: (call, proposal) =>
       unlessHalted(call, "propose", async (person) => {
-        const id = await propose(handling, { person, attempts }, proposal);
-        return isRefusal(id) ? id : planOf(handling, person, id);
+        const found = await propose(handling, { person, attempts }, proposal);
+        if (isRefusal(found)) return found;
+        const plan = await planOf(handling, person, found.id);
+        return isRefusal(plan) || !found.isUncompared ? plan : { ...plan, isUncompared: true };
       }),
     plan: (call, id, wait) => as(call, ["read", "propose"], (person) => planOf(handling, person, id, wait)),
     withdraw: (call, id, reason) => as(call, ["propose"], (person) => withdraw(handling, person, { id, reason })),

@@ -9,6 +9,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Handling } from "../handle.ts";
 import type { Parsed } from "../parse/parse.ts";
 import type { PersonRate } from "../rate.ts";
+import { isErased } from "../request/asked-before.ts";
 import { proposedWith } from "../request/proposals.ts";
 import { sayAs } from "./say.ts";
 
@@ -19,11 +20,12 @@ export async function propose(
   handling: Handling,
   { person, attempts }: { readonly person: Person; readonly attempts: PersonRate },
   proposal: Proposal,
-): Promise<RequestId | Refusal> {
+): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
   const proposing = { key: keyOf(person, proposal), manifest: proposal.manifest };
   // Before anything is planned: once the change is made, the same words may mean another one, or none.
   const known = await proposedWith(handling.deps.store.requests, proposing);
-  if (known !== null) return isRefusal(known) ? known : known.id;
+  if (known !== null)
+    return isRefusal(known) ? known : { id: known.id, isUncompared: isErased(known) && proposal.manifest !== null };
   const reason = proposal.reason.trim();
   if (reason === "") return refuse("missing-argument", "The reason is empty.", "Tell the approvers why, in “reason”.");
   const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
@@ -32,7 +34,7 @@ export async function propose(
   const answer = await sayAs(handling, person, { ...proposal, proposal: proposing, taken });
   if (isRefusal(answer)) return answer;
   if (answer.request === undefined) throw new Error("a proposal was answered without its request");
-  return answer.request;
+  return { id: answer.request, isUncompared: false };
 }
 
 /** A key is one agent's own: the same text from another person or client is another key. */

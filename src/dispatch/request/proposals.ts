@@ -5,7 +5,7 @@ import type { RequestReads, Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/request.ts";
 import type { Deps } from "../deps.ts";
-import { isSameProposal, isStillMeant, underWay, waiting } from "./asked-before.ts";
+import { isErased, isSameProposal, isStillMeant, underWay, waiting } from "./asked-before.ts";
 import { cardOf } from "./messages.ts";
 
 const hourMs = 3_600_000;
@@ -20,9 +20,9 @@ export async function proposedWith(
   if (key === null) return null;
   const [first] = await requests.list({ object: key.name, limit: 1 });
   if (first === undefined) return null;
-  // A manifest with secret values is erased at the request's end, and then only the command can be compared.
-  const args = Object.values(first.invocation.args);
-  const isSameManifest = manifest === null || args.length === 0 || args.includes(manifest);
+  // Every manifest is erased at its request's end, and then only the command can be compared.
+  const isSameManifest =
+    manifest === null || isErased(first) || Object.values(first.invocation.args).includes(manifest);
   if (isSameManifest && first.proposed?.keys.some(({ name, said }) => name === key.name && said === key.said))
     return first;
   return refuse(

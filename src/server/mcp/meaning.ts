@@ -24,7 +24,15 @@ const meanings: Readonly<Record<RequestState, string>> = {
 
 const inStages = "This plan is only the first part of your manifest: the rest becomes a plan of its own afterwards.";
 
+const uncompared =
+  "This is the earlier plan of your idempotency key, whose manifest is no longer kept. " +
+  "If you sent another manifest now, nothing of it was planned or applied: propose it with a new key.";
+
 export function meaningOf(plan: PlanView): string {
+  return plan.isUncompared === true ? `${uncompared} Of the earlier plan: ${ofState(plan)}` : ofState(plan);
+}
+
+function ofState(plan: PlanView): string {
   const { state, reach, isOver } = plan;
   if (state === "done") return doneMeaning(plan);
   return reach === "first-part" && !isOver ? `${meanings[state]} ${inStages}` : meanings[state];
