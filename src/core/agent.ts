@@ -78,6 +78,20 @@ export function agentWords({ agent }: { readonly agent?: Agent }): string {
   return agent === undefined ? "" : `'s agent (${agent.title})`;
 }
 
+interface Asker {
+  readonly name: string;
+  readonly agent?: Agent;
+}
+
+/** "ana", or "ana's agent (Claude Code)". */
+export const askerName = (asker: Asker): string => asker.name + agentWords(asker);
+
+/** A reason that is written into a cluster or an outside system, where no card says whose words it is. */
+export function reasonOf(asker: Asker, reason: string | null | undefined): string | null {
+  if (reason === null || reason === undefined) return null;
+  return asker.agent === undefined ? reason : `${askerName(asker)} wrote: ${reason}`;
+}
+
 export function agentsOff(): Refusal {
   return refuse("agents-off", "This bot lets no agents in.", "Its admin can add “agents” to the configuration.");
 }

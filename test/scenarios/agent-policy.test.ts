@@ -16,10 +16,16 @@ const policy = `policy:
     - { name: people, when: { groups: engineers }, allow: true }
     - { name: no-logs, when: { agent: true, verbs: logs }, deny: Agents read no logs. }
     - { name: not-cursor, when: { agent: cursor, actions: change }, deny: Cursor only reads. }
-    - { name: schedules, when: { verbs: schedule }, approvals: { count: 1, from: platform } }
+    - { name: schedules, when: { verbs: [schedule, grant] }, approvals: { count: 1, from: platform } }
     - name: leads
       when: { agent: true, actions: change, names: [payments, inside] }
       approvals: { count: 1, from: payments-leads }
+`;
+const roles = `access:
+  admins: security
+  namespace: monitoring
+  roles:
+    - { name: pods, title: Read pods, rules: [{ apiGroups: [""], resources: [pods, nodes], verbs: [get] }], scope: cluster }
 `;
 const grow = {
   steps: [
@@ -34,7 +40,8 @@ clock.jump(3_600_000 - (clock.now() % 3_600_000) + 60_000);
 const town = await sharedAgentTown({
   config: (text) =>
     withRunbooks({ grow })(withPolicy(policy)(text)).replace(/^ {2}approvers: .*$/m, "  approvers: platform") +
-    glassSection(),
+    glassSection() +
+    roles,
   bot: { clock, pace },
 });
 letAccount(town);
@@ -109,6 +116,15 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
   assert.match(await call("get_plan", { plan_id: idOf(next) }), /Apply ConfigMap inside/);
   assert.match(await tell(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
   await tell(town, ana, `cancel ${idOf(next)}`);
+});
+
+test("what an agent's reason leaves in a cluster says that an agent wrote it", async () => {
+  const answer = await propose("grant me pods on production: for 1h");
+  assert.match(answer, /grant-reason: .?ana's agent \(Claude Code\) wrote: it is slow/);
+  const id = requestIn(answer);
+  assert.equal(requestIn(await propose("grant me pods on production: for 1h", { reason: "again" })), id);
+  await approve(town, finn, await cardOf(town, id));
+  assert.match(await call("get_plan", { plan_id: id, wait_seconds: 30 }), /: done\.[\s\S]*Version 1,/);
 });
 
 test("a runbook that an agent proposed is approved once, and its steps wait while agents are halted", async () => {

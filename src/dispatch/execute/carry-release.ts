@@ -1,5 +1,6 @@
 // Runs Helm for an approved change. The stored release says how it ended, also after a restart.
 
+import { askerName } from "../../core/agent.ts";
 import { isPending, type ReleaseChange, releaseWords, revisionAfter } from "../../core/helm.ts";
 import type { Helm } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -56,7 +57,11 @@ async function runUnderLease(
     }
   })();
   try {
-    const error = await helm.run(change, { requestId: request.id, requester: request.requester.name, whyNotSend });
+    const error = await helm.run(change, {
+      requestId: request.id,
+      requester: askerName(request.requester),
+      whyNotSend,
+    });
     const found = await lookAtRelease(helm, change, request.id);
     return error === null ? found : { ...found, says: `${found.says} Helm says: ${error}.` };
   } finally {

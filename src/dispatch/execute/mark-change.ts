@@ -1,6 +1,7 @@
 // A change that ran and was verified is marked in the outside systems that show how things went over time.
 
 import { changeView } from "../../changes/view.ts";
+import { askerName } from "../../core/agent.ts";
 import type { RanChange } from "../../core/ports/change-marks.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
@@ -74,5 +75,5 @@ function whoDid(request: Request): string {
   const approvers = standingVotes(request).filter(({ choice }) => choice === "approve");
   const glass = standingGlass(request);
   const approved = approvers.length === 0 ? "" : `, approved by ${approvers.map(({ voter }) => voter.name).join(", ")}`;
-  return `Requested by ${request.requester.name}${approved}${glass === null ? "" : `, break-glass by ${glass.by.name}`}.`;
+  return `Requested by ${askerName(request.requester)}${approved}${glass === null ? "" : `, break-glass by ${glass.by.name}`}.`;
 }

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Names } from "../../audit/told/say.ts";
 import { clauseOf, sentence } from "../../audit/told/sentence.ts";
 import { stateOf } from "../../commands/render/request.ts";
-import { agentWords } from "../../core/agent.ts";
+import { askerName } from "../../core/agent.ts";
 import type { AuditCode, AuditRecord } from "../../core/audit.ts";
 import type { Incident, TimelineEntry } from "../../core/incident.ts";
 import { serviceText } from "../../core/incident.ts";
@@ -68,7 +68,7 @@ async function noteOutsideChange(deps: Deps, tx: Tx, request: Request, records: 
   if (ended === undefined) return;
   const changed = changedObjects(request.plan.changes).map((object) => serviceText(object));
   const text = redact(
-    `${request.plan.title} ${stateOf(request)}. ${request.requester.name}${agentWords(request.requester)} requested it in another channel (${request.id}).`,
+    `${request.plan.title} ${stateOf(request)}. ${askerName(request.requester)} requested it in another channel (${request.id}).`,
   );
   for (const before of await ongoingIncidents(tx)) {
     if ([before.id, ...before.merged].includes(request.incident ?? "")) continue;

@@ -1,7 +1,7 @@
 // Reads what a report is drafted from: timelines, requests and metrics.
 
 import { stateOf } from "../../commands/render/request.ts";
-import { agentWords } from "../../core/agent.ts";
+import { askerName } from "../../core/agent.ts";
 import { type Incident, serviceText, type TimelineEntry } from "../../core/incident.ts";
 import type { Plot } from "../../core/incident-report.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -73,7 +73,7 @@ function deedText(request: Request): string {
   const glass = standingGlass(request);
   const unvoted = isCovered(request) ? ` It was approved with ${request.under.request}.` : " It needed no approval.";
   return [
-    `${request.plan.title} ${stateOf(request)}. ${request.requester.name}${agentWords(request.requester)} requested it.`,
+    `${request.plan.title} ${stateOf(request)}. ${askerName(request.requester)} requested it.`,
     request.requirement === null ? unvoted : voted("approve", "approved") || " Nobody approved it.",
     voted("deny", "denied"),
     glass === null ? "" : ` ${glass.by.name} used break-glass: ${glass.reason}`,

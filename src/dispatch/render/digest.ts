@@ -1,5 +1,5 @@
 // What waits for one person, as the one direct message that tells it.
-import { agentWords } from "../../core/agent.ts";
+import { askerName } from "../../core/agent.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/message.ts";
 import type { Request } from "../../core/request.ts";
 
@@ -32,7 +32,7 @@ export function requestLine(
   const link = linkTo(request.card);
   return [
     link === null ? code(request.id) : { kind: "link", url: link, text: request.id },
-    ` ${request.plan.title}, requested by ${request.requester.name}${agentWords(request.requester)}. Needs ${missing}. Open until `,
+    ` ${request.plan.title}, requested by ${askerName(request.requester)}. Needs ${missing}. Open until `,
     time(request.expiresAt),
     ".",
   ];

@@ -1,6 +1,7 @@
 // Moves an upgrade window on: it announces, counts down and reports. After a restart it goes on from the store.
 
 import { readVersions } from "../../commands/upgrades/parts/read-versions.ts";
+import { askerName } from "../../core/agent.ts";
 import type { Checking } from "../../core/check.ts";
 import { isInWindow } from "../../core/freezes.ts";
 import type { Message } from "../../core/message.ts";
@@ -126,7 +127,7 @@ async function changesIn(
       changes.push([id, "private", "", ""]);
       isPrivate ||= !changesOnlySettings(request.plan);
     } else if (!changesOnlySettings(request.plan))
-      changes.push([id, request.plan.title, request.requester.name, request.state]);
+      changes.push([id, request.plan.title, askerName(request.requester), request.state]);
   }
   return {
     changes,

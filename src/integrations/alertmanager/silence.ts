@@ -1,4 +1,5 @@
 // `silence`: nobody is notified of some alerts for a time.
+import { askerName } from "../../core/agent.ts";
 import { asTyped, durationText, durationWord, readDuration, said, withExample, wordOf } from "../../core/params.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { makeSilence } from "./effects.ts";
@@ -42,7 +43,7 @@ export const silence = system.change({
     const length = durationWord(ms);
     return {
       title: `Silence ${on} for ${length}`,
-      ...{ effect: makeSilence, on, input: { for: length, by: person.name, why: reason ?? "" }, before: null },
+      ...{ effect: makeSilence, on, input: { for: length, by: askerName(person), why: reason ?? "" }, before: null },
       notes: [hiddenNote(hidden)],
       undo:
         requestId === undefined

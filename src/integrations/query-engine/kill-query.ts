@@ -1,4 +1,5 @@
 // `kill query`: ends a query that is running or queued, whoever started it.
+import { askerName } from "../../core/agent.ts";
 import { wordOf } from "../../core/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Fate } from "./coordinator.ts";
@@ -27,7 +28,7 @@ export const killQuery = system.change({
   // No text of the query: everybody in the approvals channel reads the card, and the audit log keeps it.
   decide: (query, _args, { person }) => ({
     title: `Kill query ${query.id} of ${query.user}`,
-    ...{ effect: killEffect, on: `query ${query.id}`, input: { query: query.id, by: person.name } },
+    ...{ effect: killEffect, on: `query ${query.id}`, input: { query: query.id, by: askerName(person) } },
     before: { user: query.user },
     notes: [
       `When requested: ${[query.type, stateText(query)].filter(Boolean).join(", ")}.`,

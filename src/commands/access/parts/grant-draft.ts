@@ -1,6 +1,8 @@
 // The draft of a grant: its objects, how it is read back, and what its approvers should know.
+
 import type { Credential, PlannedAccess, RoleConfig } from "../../../core/access.ts";
 import type { Asking } from "../../../core/action.ts";
+import { reasonOf } from "../../../core/agent.ts";
 import { asClusterName, type RequestId } from "../../../core/ids.ts";
 import { durationText } from "../../../core/params.ts";
 import type { Person, PersonRef } from "../../../core/person.ts";
@@ -41,7 +43,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, asking, beneficiary }:
   const subject = credential === "token" ? accountNames(id, facts.accountNamespace) : names;
   const changes = grantChanges({
     ...{ id, cluster: asClusterName(cluster), kinds: facts.kinds, role, credential, namespace, lengthMs },
-    ...{ accountNamespace: facts.accountNamespace, subject: names, reason: asking.reason ?? null },
+    ...{ accountNamespace: facts.accountNamespace, subject: names, reason: reasonOf(asking.person, asking.reason) },
   });
   const where = whereText(cluster, namespace);
   const probe = gained.accesses[0] === undefined ? null : { cluster, subject, access: gained.accesses[0] };
