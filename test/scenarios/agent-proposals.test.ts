@@ -10,7 +10,9 @@ import { ana, ben, chloe, dev, eve, finn, writesOf } from "../support/town.ts";
 
 const limits = "  limits: { openProposals: 3, proposalsPerHour: 7, callsPerMinuteOfAgent: 40, callsPerMinute: 70 }\n";
 const clock = new JumpClock();
-const town = await sharedAgentTown({ config: (text) => text + limits, unlinked: [dev], bot: { clock } });
+const defaults = '  defaults: [{ channel: "#platform-approvals", cluster: production, namespace: data }]\n';
+const config = (text: string) => text.replace(/^channels:.*\n/m, (line) => line + defaults) + limits;
+const town = await sharedAgentTown({ config, unlinked: [dev], bot: { clock } });
 
 const agent = (user: string, token?: TokenOptions): Speaker => ({
   url: town.mcpUrl,
@@ -111,6 +113,10 @@ describe("proposals", () => {
     await cardSays(town, card, /denied/);
     assert.equal(stateOf(await apply("yes")), "denied");
     assert.equal(stateOf(await withdraw(agent(chloe), idOf(await apply("no")))), "cancelled");
+  });
+
+  test("the defaults of the approvals channel don't narrow what an agent sees", async () => {
+    assert.match(textOf(await callTool(agent(ana), "status")), /shop\/deploy\/checkout/);
   });
 
   test("what a person types is not their agent's request", async () => {

@@ -1,4 +1,4 @@
-// An agent's command takes the way of a typed one, as if it were typed in the approvals channel.
+// An agent's command takes the way of a typed one, in the approvals channel but without its defaults.
 import { escapedText } from "../../core/command-text.ts";
 import { credentialKinds, credentialRefusal } from "../../core/credentials.ts";
 import type { Person } from "../../core/person.ts";

@@ -11,9 +11,11 @@ import type { PlaceContext } from "./resolve.ts";
 
 export async function placeContext(
   deps: Pick<Deps, "store" | "config">,
-  origin: Pick<Origin, "channelId" | "threadTs">,
+  origin: Pick<Origin, "channelId" | "threadTs"> & Partial<Pick<Origin, "surface">>,
   { channelName, service }: { readonly channelName: string; readonly service: Service | null },
 ): Promise<PlaceContext> {
+  // An agent is in no channel, and can't see the defaults of the one that its cards go to.
+  if (origin.surface === "agent") return { objects: [], cluster: null, namespace: null };
   const request = await requestOfThread(deps, origin);
   const objects = request === null ? [] : objectsOf(request);
   const defaults = service ?? channelDefaults(deps, origin.channelId, channelName);
