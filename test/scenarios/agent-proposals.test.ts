@@ -39,6 +39,11 @@ describe("proposals", () => {
     assert.doesNotMatch(JSON.stringify(card.blocks), /"type":"broadcast"|"mrkdwn","text":"[^"]*<!channel>/);
     assert.match(await tell(town, ben, `request ${id}`), /Reason, written by the agent[\s\S]*test-agent/);
     assert.match(await tell(town, ben, "approvals"), /'s agent \(Claude Code\)/);
+    await town.slack.as(ana).openHome();
+    assert.match(
+      JSON.stringify(await town.slack.waitForHome(ana, (view) => JSON.stringify(view).includes(id))),
+      /proposed by an agent \(Claude Code\)/,
+    );
     await town.press(ana, card, "open-approve");
     await town.slack.waitUntil(
       () =>

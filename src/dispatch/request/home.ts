@@ -151,9 +151,11 @@ function unreadableText(request: Request): Text {
 }
 
 function line(request: Request): Part {
+  const { agent } = request.requester;
+  const by = agent === undefined ? "" : `, proposed by an agent (${agent.title})`;
   return {
     kind: "text",
     icon: stateIcons[request.state],
-    text: [code(request.id), ` ${stateOf(request)}: ${request.plan.title}`, ...unreadableText(request)],
+    text: [code(request.id), ` ${stateOf(request)}: ${request.plan.title}${by}`, ...unreadableText(request)],
   };
 }
