@@ -16,10 +16,16 @@ const policy = `policy:
     - { name: people, when: { groups: engineers }, allow: true }
     - { name: no-logs, when: { agent: true, verbs: logs }, deny: Agents read no logs. }
     - { name: not-cursor, when: { agent: cursor, actions: change }, deny: Cursor only reads. }
-    - { name: schedules, when: { verbs: schedule }, approvals: { count: 1, from: platform } }
+    - { name: schedules, when: { verbs: [schedule, grant] }, approvals: { count: 1, from: platform } }
     - name: leads
       when: { agent: true, actions: change, names: [payments, inside] }
       approvals: { count: 1, from: payments-leads }
+`;
+const roles = `access:
+  admins: security
+  namespace: monitoring
+  roles:
+    - { name: pods, title: Read pods, rules: [{ apiGroups: [""], resources: [pods, nodes], verbs: [get] }], scope: cluster }
 `;
 const grow = {
   steps: [
@@ -34,7 +40,8 @@ clock.jump(3_600_000 - (clock.now() % 3_600_000) + 60_000);
 const town = await sharedAgentTown({
   config: (text) =>
     withRunbooks({ grow })(withPolicy(policy)(text)).replace(/^ {2}approvers: .*$/m, "  approvers: platform") +
-    glassSection(),
+    glassSection() +
+    roles,
   bot: { clock, pace },
 });
 letAccount(town);
@@ -99,10 +106,25 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
     subjects,
     roleRef: { apiGroup, kind: "ClusterRole", name: "lab" },
   });
-  await approve(town, finn, await proposed("apply", { manifest }));
+  const first = await proposed("apply", { manifest });
+  const firstNow = (more = {}) => call("get_plan", { plan_id: idOf(first), ...more });
+  assert.match(await firstNow(), /^Plan .* only the first part of your manifest/);
+  await approve(town, finn, first);
+  const ended = await firstNow({ wait_seconds: 30 });
   const next = await town.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
+  assert.match(ended, new RegExp(`^Plan .*: done\\. Only the first part .* The rest is the plan ${idOf(next)}`));
+  assert.match(await call("get_plan", { plan_id: idOf(next) }), /Apply ConfigMap inside/);
   assert.match(await tell(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
   await tell(town, ana, `cancel ${idOf(next)}`);
+});
+
+test("what an agent's reason leaves in a cluster says that an agent wrote it", async () => {
+  const answer = await propose("grant me pods on production: for 1h");
+  assert.match(answer, /grant-reason: .?ana's agent \(Claude Code\) wrote: it is slow/);
+  const id = requestIn(answer);
+  assert.equal(requestIn(await propose("grant me pods on production: for 1h", { reason: "again" })), id);
+  await approve(town, finn, await cardOf(town, id));
+  assert.match(await call("get_plan", { plan_id: id, wait_seconds: 30 }), /: done\.[\s\S]*Version 1,/);
 });
 
 test("a runbook that an agent proposed is approved once, and its steps wait while agents are halted", async () => {
@@ -148,6 +170,7 @@ test("Guarantee (agents): an agent's schedule skips its time during a halt of ag
   const card = await proposed('schedule "scale search 6" cron 0 * * * *');
   await approve(town, finn, card);
   await cardSays(town, card, /is done and verified/);
+  assert.match(await call("get_plan", { plan_id: idOf(card) }), /^Plan .*: done\. The schedule is set\./);
   await done("halt agents because of the night");
   await nextHour();
   await shows(/skipped .*Agents are halted/);

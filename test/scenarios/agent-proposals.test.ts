@@ -10,7 +10,9 @@ import { ana, ben, chloe, dev, eve, finn, writesOf } from "../support/town.ts";
 
 const limits = "  limits: { openProposals: 3, proposalsPerHour: 7, callsPerMinuteOfAgent: 40, callsPerMinute: 70 }\n";
 const clock = new JumpClock();
-const town = await sharedAgentTown({ config: (text) => text + limits, unlinked: [dev], bot: { clock } });
+const defaults = '  defaults: [{ channel: "#platform-approvals", cluster: production, namespace: data }]\n';
+const config = (text: string) => text.replace(/^channels:.*\n/m, (line) => line + defaults) + limits;
+const town = await sharedAgentTown({ config, unlinked: [dev], bot: { clock } });
 
 const agent = (user: string, token?: TokenOptions): Speaker => ({
   url: town.mcpUrl,
@@ -22,6 +24,8 @@ const idOf = (result: Json): string => textAt(result, "structuredContent", "plan
 const stateOf = (result: Json): string => textAt(result, "structuredContent", "state");
 const withdraw = (by: Speaker, id: string) => callTool(by, "withdraw_plan", { plan_id: id });
 const scale = (replicas: number) => `scale shop/search ${replicas}`;
+const flags = (value: string) =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: flags, namespace: shop }\ndata: { fast: "${value}" }\n`;
 const cards = () =>
   town.slack.messages(town.slack.channel("#platform-approvals")?.id ?? "").filter((one) => one.threadTs === undefined);
 const cardWith = (id: string, words: string) =>
@@ -35,6 +39,11 @@ describe("proposals", () => {
     assert.doesNotMatch(JSON.stringify(card.blocks), /"type":"broadcast"|"mrkdwn","text":"[^"]*<!channel>/);
     assert.match(await tell(town, ben, `request ${id}`), /Reason, written by the agent[\s\S]*test-agent/);
     assert.match(await tell(town, ben, "approvals"), /'s agent \(Claude Code\)/);
+    await town.slack.as(ana).openHome();
+    assert.match(
+      JSON.stringify(await town.slack.waitForHome(ana, (view) => JSON.stringify(view).includes(id))),
+      /proposed by an agent \(Claude Code\)/,
+    );
     await town.press(ana, card, "open-approve");
     await town.slack.waitUntil(
       () =>
@@ -63,17 +72,15 @@ describe("proposals", () => {
   });
 
   test("a key is one agent's own, and holds its manifest too", async () => {
-    const manifest = (value: string) =>
-      `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: flags, namespace: shop }\ndata: { fast: "${value}" }\n`;
-    const apply = (value: string) => propose(agent(ben), "apply", { manifest: manifest(value), idempotency_key: "k1" });
+    const apply = (value: string) => propose(agent(ben), "apply", { manifest: flags(value), idempotency_key: "k1" });
     const id = idOf(await apply("yes"));
     assert.equal(idOf(await apply("yes")), id);
     assert.equal(refusalOf(await apply("no")), "key-reused");
     await withdraw(agent(ben), id);
+    assert.match(textOf(await apply("no")), new RegExp(`^Plan ${id}: cancelled.* If you sent another manifest now`));
   });
 
   test("Guarantee (agents): A loop of proposals is one card with a count, also after a denial.", async () => {
-    const before = cards().length;
     const loop = (n: number) =>
       propose(agent(chloe), "restart shop/search", {
         reason: `try ${n}`,
@@ -92,11 +99,28 @@ describe("proposals", () => {
     assert.deepEqual([idOf(denied), stateOf(denied)], [id, "denied"]);
     assert.equal(idOf(await loop(3)), id);
     await cardWith(id, "proposed 6 times");
-    assert.equal(cards().length, before + 1);
+    assert.equal(cards().filter(({ text }) => text.startsWith("Restart search")).length, 1);
     clock.jump(61 * 60_000);
     const later = idOf(await loop(8));
     assert.notEqual(later, id);
     await withdraw(agent(chloe), later);
+  });
+
+  test("a loop is one card also where the plan holds its own id, and a denial stands for a manifest too", async () => {
+    const run = async () => idOf(await propose(agent(chloe), "run data/cronjob/nightly-load"));
+    const job = await run();
+    assert.equal(await run(), job);
+    await withdraw(agent(chloe), job);
+    const apply = (value: string) => propose(agent(chloe), "apply", { manifest: flags(value) });
+    const card = await cardOf(town, idOf(await apply("yes")));
+    await town.vote(finn, card, "deny", "not now");
+    await cardSays(town, card, /denied/);
+    assert.equal(stateOf(await apply("yes")), "denied");
+    assert.equal(stateOf(await withdraw(agent(chloe), idOf(await apply("no")))), "cancelled");
+  });
+
+  test("the defaults of the approvals channel don't narrow what an agent sees", async () => {
+    assert.match(textOf(await callTool(agent(ana), "status")), /shop\/deploy\/checkout/);
   });
 
   test("what a person types is not their agent's request", async () => {
@@ -120,10 +144,9 @@ describe("proposals", () => {
   });
 
   test("Guarantee (agents): An agent can't propose a change of the bot's own settings, nor use a verb that acts at once.", async () => {
-    const before = cards().length;
     for (const command of ["halt", "halt agents", "freeze production for 1h", "cancel r-4k7m2qx", "logout", "status"])
       assert.equal(refusalOf(await propose(agent(ben), command)), "not-for-agents", command);
-    assert.equal(cards().length, before);
+    assert.doesNotMatch(await tell(town, ben, "approvals"), /halt|freeze/i);
   });
 
   test("what can't be a proposal is refused with its cause", async () => {

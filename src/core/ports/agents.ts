@@ -37,7 +37,14 @@ export interface PlanView {
   readonly version: number;
   readonly digest: Digest;
   readonly state: RequestState;
+  /** False also while the rest of its manifest is still to be asked for. */
   readonly isOver: boolean;
+  /** What `done` means: all is read back; a manifest's first stage is; a call was only answered; a schedule is set. */
+  readonly reach: "whole" | "first-part" | "answer" | "schedule";
+  /** The request for the rest of its manifest, once that is stored. */
+  readonly nextPlan: RequestId | null;
+  /** A key found it after its manifest was erased, so the proposal may have held another one. */
+  readonly isUncompared?: true;
   readonly title: string;
   /** What it waits for, how it ended, or what was read back. */
   readonly says: string;
