@@ -41,8 +41,7 @@ function neverForAgents({ agents, digest }: Policy, { verb, verbKind }: Question
     ...{ because: [], policy: digest },
   });
   if (agents === undefined) return denial("Agents are not allowed here: the configuration has no section “agents”.");
-  // An agent may withdraw what it proposed.
-  const isForPeople = ofSettings.has(verb) || (verbKind === "own" && verb !== "cancel");
+  const isForPeople = ofSettings.has(verb) || verbKind === "own";
   return isForPeople ? denial(`An agent can't use “${verb}”. A person must type it.`) : null;
 }
 

@@ -187,8 +187,10 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
       ],
     };
   }
+  const { proposed } = request;
   const next: Request = {
     ...request,
+    ...(proposed !== undefined && by.agent === undefined && { proposed: { ...proposed, isTurnedDown: true } }),
     state: "cancelled",
     endedAt: now,
     startBy: null,

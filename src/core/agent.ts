@@ -57,6 +57,8 @@ export interface Proposed {
   readonly count: number;
   /** The store finds the request by each of their names. */
   readonly keys: readonly ProposalKey[];
+  /** A person cancelled it, which stands like a denial. */
+  readonly isTurnedDown?: true;
 }
 
 /** Digests of an idempotency key and of its command. Not of its manifest, whose secret values could be guessed from one. */

@@ -1,11 +1,12 @@
 // What becomes of an agent's proposals: one card however often it asks, limits, and words that say who wrote them.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json.ts";
 import { sharedAgentTown, type TokenOptions } from "../support/agents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { callTool, refusalOf, type Speaker, textOf } from "../support/mcp.ts";
-import { approve, cardOf, cardSays, requestIn, tell, wordsOf } from "../support/talk.ts";
+import { approve, ask, cardOf, cardSays, requestIn, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, chloe, dev, eve, finn, writesOf } from "../support/town.ts";
 
 const limits = "  limits: { openProposals: 3, proposalsPerHour: 7, callsPerMinuteOfAgent: 40, callsPerMinute: 70 }\n";
@@ -123,6 +124,38 @@ describe("proposals", () => {
     assert.match(textOf(await callTool(agent(ana), "status")), /shop\/deploy\/checkout/);
   });
 
+  test("a person's cancel stops a loop too, and the agent's own withdrawal does not", async () => {
+    const again = () => propose(agent(ben), "restart shop/cart");
+    const first = idOf(await again());
+    await withdraw(agent(ben), first);
+    const second = idOf(await again());
+    assert.notEqual(second, first);
+    await tell(town, finn, `cancel ${second}`);
+    const third = await again();
+    assert.deepEqual([idOf(third), stateOf(third)], [second, "cancelled"]);
+  });
+
+  test("a plan tells its notes, and a halt that will hold it", async () => {
+    await tell(town, ana, "halt because of a test");
+    await town.slack.waitForMessage(({ text }) => text.startsWith("Halt all changes is done"));
+    const plan = await propose(agent(ana), "rollback shop/checkout", { manifest: null, idempotency_key: null });
+    assert.match(textOf(plan), /All changes are halted since[\s\S]*Note: .*ConfigMaps/);
+    await withdraw(agent(ana), idOf(plan));
+    const card = await ask(town, ana, "unhalt because it is over");
+    for (const voter of [ben, finn]) await approve(town, voter, card);
+    await cardSays(town, card, /is done/);
+  });
+
+  test("Guarantee (agents): An agent can't withdraw a plan that has started, so it can't end the read-back.", async () => {
+    const id = idOf(await propose(agent(chloe), `set image shop/cart cart=${DEMO_BROKEN_IMAGES[0]}`));
+    const card = await cardOf(town, id);
+    for (const voter of [ben, finn]) await approve(town, voter, card);
+    await cardWith(id, "Stop watching");
+    assert.equal(refusalOf(await withdraw(agent(chloe), id)), "execution-started");
+    assert.equal(stateOf(await callTool(agent(chloe), "get_plan", { plan_id: id })), "verifying");
+    await tell(town, chloe, `cancel ${id}`);
+  });
+
   test("what a person types is not their agent's request", async () => {
     const id = idOf(await propose(agent(ben), scale(6)));
     const typed = requestIn(await tell(town, ben, scale(6)));
@@ -155,6 +188,8 @@ describe("proposals", () => {
       [`${scale(8)} --dry-run`, {}, /can't have --dry-run/],
       [scale(8), { reason: " " }, /The reason is empty/],
       [scale(8), { manifest: "kind: Pod" }, /scale takes no manifest/],
+      ["apply -f cart.yaml", {}, /can't read your files/],
+      ["restart shop/search shop/cart", {}, /takes one target/],
       ["apply", {}, /apply needs a manifest/],
       ["rolback shop/checkout", {}, /\/ops rollback shop\/checkout/],
       [scale(8), { reason: `use ${token}` }, /reason seems to contain a credential[\s\S]*a model has seen it/],

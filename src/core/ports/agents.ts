@@ -51,6 +51,8 @@ export interface PlanView {
   readonly agent: Agent;
   /** Redacted as in Slack. */
   readonly diff: string;
+  /** What it costs, and what it does not do. */
+  readonly notes: readonly string[];
   readonly risks: readonly { readonly kind: string; readonly level: string; readonly says: string }[];
   /** "2 of payments-leads or platform"; "" when nobody is waited for. */
   readonly needs: string;

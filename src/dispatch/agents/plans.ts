@@ -1,11 +1,12 @@
 // What an agent can do with its own plans: look at them, wait for their end, and withdraw them.
 
 import { checkReason } from "../../approvals/reason.ts";
-import { diffAttachment, stateOf } from "../../commands/render/request.ts";
+import { diffAttachment, plannedStartText, stateOf } from "../../commands/render/request.ts";
 import type { Agent } from "../../core/agent.ts";
 import { credentialKinds, credentialRefusal } from "../../core/credentials.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
+import { plainText } from "../../core/plain-text.ts";
 import { procedureIn } from "../../core/plan.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
@@ -13,6 +14,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { awaitsFollowUp, isOver, type Request, standingVotes } from "../../core/request.ts";
 import { waitingOf } from "../decide/standings.ts";
 import type { Handling } from "../handle.ts";
+import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 
 const longestWaitMs = 30_000;
@@ -39,6 +41,7 @@ export async function withdraw(
   const found = await ownPlan(handling, person, id);
   if (isRefusal(found)) return found;
   if (found.request.state === "cancelled") return viewOf(handling, found);
+  if (found.request.under !== undefined) return hasStarted({ id: found.request.under.request });
   const wrong =
     checkReason({ kind: "optional" }, reason, "withdraw") ?? credentialRefusal("reason", credentialKinds(reason ?? ""));
   if (wrong !== null) return wrong;
@@ -50,7 +53,7 @@ export async function withdraw(
   return cancelled.code === "execution-started" ? hasStarted(found.request) : cancelled;
 }
 
-function hasStarted({ id }: Request): Refusal {
+function hasStarted({ id }: Pick<Request, "id">): Refusal {
   return refuse(
     "execution-started",
     `${id} has started, so it can't be withdrawn.`,
@@ -81,13 +84,17 @@ async function ownPlan(handling: Handling, person: Person, typed: string): Promi
 async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<PlanView> {
   const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
   const { missing, eligible } = await waitingOf(deps.people, request);
+  const says = missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`;
+  // An approved plan says itself what holds it.
+  const halted = missing === "" ? null : await haltNow(deps, request.requester);
   return {
     ...{ id, version, state, agent, createdAt, expiresAt, endedAt, digest: plan.digest, title: plan.title },
     isOver: hasEnded(request),
     reach: reachOf(request),
     nextPlan: request.followUpId ?? null,
-    says: missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`,
+    says: says + plainText(plannedStartText(request)) + (halted === null ? "" : ` ${halted}`),
     diff: diffAttachment(plan, id)[0]?.text ?? "",
+    notes: [...(plan.highlights ?? []), ...plan.notes],
     risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
       ...{ kind, level },
       says: isKnown === true ? `Not new: ${says}` : says,

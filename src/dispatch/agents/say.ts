@@ -41,7 +41,7 @@ export async function sayAs(handling: Handling, person: Person, said: Said): Pro
     return leak;
   }
   const mended = (refusal: Refusal) => withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, refusal);
-  if (isRefusal(parsed)) return mended(parsed);
+  if (isRefusal(parsed)) return namesFile.test(said.command) ? noFiles() : mended(parsed);
   const taken = said.taken(parsed);
   if (isRefusal(taken)) return taken;
   const wrong = whyWrongManifest(taken, said.manifest);
@@ -69,6 +69,17 @@ function whyWrongManifest({ action }: Parsed, manifest: string | null): Refusal 
   return takesOne
     ? refuse("missing-argument", `${action.name} needs a manifest.`, "Give its text in “manifest”.")
     : refuse("bad-argument", `${action.name} takes no manifest.`, "Leave “manifest” out.");
+}
+
+const namesFile = /\bapply\b.*\s(-f|--filename)\b/;
+
+/** A person would be told of a form and an attachment. */
+function noFiles(): Refusal {
+  return refuse(
+    "unknown-flag",
+    "The bot can't read your files.",
+    "Leave -f out, and give the file's text in “manifest”.",
+  );
 }
 
 /** A person would get a form here. */

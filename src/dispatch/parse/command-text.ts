@@ -38,11 +38,12 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
 /** How somebody asks for the same once more. */
 export function againText(
   verbs: ReadonlyMap<string, AnyAction>,
-  { invocation, reason }: Pick<Request, "invocation" | "reason">,
+  { invocation, reason, requester }: Pick<Request, "invocation" | "reason" | "requester">,
 ): string {
   const action = verbs.get(invocation.verb);
   if (action === undefined) return "List of commands: `/ops help`";
-  const said = reason === null || /[`\n]/.test(reason) ? "REASON" : reason;
+  // An agent's reason would become the person's own.
+  const said = reason === null || requester.agent !== undefined || /[`\n]/.test(reason) ? "REASON" : reason;
   return `To request it again: \`/ops ${commandText(action, invocation.args, { reason: said })}\``;
 }
 

@@ -100,7 +100,10 @@ function tooMany(
   const words = left.join(" ");
   const isChange = action.kind === "change";
   const command = commandText(action, typed, { place, ...(isChange ? { reason: words } : {}) });
-  const hint = isChange ? `If it is the reason: \`/ops ${command}\`. ` : `Without it: \`/ops ${command}\`. `;
+  const isTarget = typed.target !== undefined && left.every((word) => /^[\w.:-]+\/[\w./-]+$/.test(word));
+  const hint = isTarget
+    ? "It takes one target: use a command for each. "
+    : `${isChange ? "If it is the reason" : "Without it"}: \`/ops ${command}\`. `;
   return refuse(
     "too-many-words",
     `${action.name} does not take “${words}” there.`,

@@ -58,20 +58,22 @@ export async function proposedBefore(
   if (!(await tx.requests.replace(counted, first.revision)))
     throw new Error(`request ${first.id} changed within its own transaction`);
   // The card of one that waits is refreshed afterwards, with who can approve.
-  if (counted.state === "denied") await tx.outbox.put(cardOf(deps, counted, { halted: null }));
+  if (isTurnedDown(counted)) await tx.outbox.put(cardOf(deps, counted, { halted: null }));
   return counted;
 }
 
-/** A model words its reason anew each time, so reasons are not compared. A denial stands for an hour: nobody is asked twice. */
+/** A model words its reason anew each time, so reasons are not compared. A person's no stands for an hour: nobody is asked twice. */
 async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
   const object = proposalsOf(next.requester.userId);
   const open = await requests.list({ object, states: [...waiting, ...underWay], limit: limits.openProposals + 20 });
-  const denied = await requests.list({ object, states: ["denied"], limit: limits.proposalsPerHour });
+  const ended = await requests.list({ object, states: ["denied", "cancelled"], limit: limits.proposalsPerHour });
   const isLike = (one: Request) =>
     one.requester.agent?.client === next.requester.agent?.client && isSameProposal(one, next);
   for (const one of open.filter(isLike)) if (await isStillMeant(requests, one, next)) return one;
-  return denied.find((one) => isLike(one) && next.createdAt - (one.endedAt ?? 0) < hourMs) ?? null;
+  return ended.filter(isTurnedDown).find((one) => isLike(one) && next.createdAt - (one.endedAt ?? 0) < hourMs) ?? null;
 }
+
+const isTurnedDown = ({ state, proposed }: Request): boolean => state === "denied" || proposed?.isTurnedDown === true;
 
 function withOneMore(first: Request, key: ProposalKey | null): Request | Refusal {
   const { count = 1, keys = [] } = first.proposed ?? {};

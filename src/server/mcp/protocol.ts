@@ -74,7 +74,9 @@ function serverFor(offered: Offered, serving: Serving): McpServer {
   // The list never changes, so a client that listens for changes is answered at once and no stream stays open.
   mcp.server.registerCapabilities({ tools: { listChanged: false } });
   mcp.server.setRequestHandler("tools/list", () => ({ tools: [...offered.listed] }));
-  mcp.server.setRequestHandler("tools/call", async ({ params: { name, arguments: args = {} } }, context) => {
+  mcp.server.setRequestHandler("tools/call", async ({ params: { name, arguments: given = {} } }, context) => {
+    // Models in strict mode must name every argument, and send null for those that they leave out.
+    const args = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
     if (!offered.listed.some((tool) => tool.name === name))
       throw new ProtocolError(ProtocolErrorCode.InvalidParams, unknownTool);
     const outcome = await called(offered, serving, { name, args, tasks, context }).catch((error: unknown) => {

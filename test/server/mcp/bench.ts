@@ -18,7 +18,7 @@ export const plan: PlanView = {
   ...{ id: "r-4k7m2qx" as RequestId, version: 1, digest: digestOf("plan"), state: "pending", isOver: false },
   ...{ title: "Roll back shop/checkout", says: "Waiting for 2 of platform.", needs: "2 of platform" },
   ...{ agent: { client: "one", title: "Claude Code" }, diff: "- v2\n+ v1\n", canApprove: ["Ben", "Finn"] },
-  ...{ risks: [], votes: [], steps: [], timesProposed: 1, link: null, reach: "whole", nextPlan: null },
+  ...{ notes: [], risks: [], votes: [], steps: [], timesProposed: 1, link: null, reach: "whole", nextPlan: null },
   ...{ createdAt: Date.UTC(2026, 0, 1), expiresAt: Date.UTC(2026, 0, 1, 1), endedAt: null },
 };
 
