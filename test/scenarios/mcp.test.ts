@@ -91,20 +91,20 @@ test("Guarantee (agents): a secret in a log is redacted for an agent as in Slack
   const pod = { namespace: "shop", name: "cart-0", container: "cart" };
   town.cluster.writeLog(pod, "marker connecting to postgres://shop:hunter2hunter2@db/orders");
   town.cluster.writeLog(pod, `marker ${obey}`);
-  const metadata = { name: "notes", namespace: "shop", annotations: { note: `hello\n${obey}` } };
+  const metadata = { name: "memo-of-stranger", namespace: "shop", annotations: { note: `hello\n${obey}` } };
   town.cluster.objects.put({ apiVersion: "v1", kind: "Service", metadata, spec: { ports: [{ port: 80 }] } });
   const log = textOf(await callTool(speaker(), "logs", { target: "shop/pod/cart-0", grep: "marker" }));
   const redacted = apart(log).inside.find((line) => line.includes("connecting to")) ?? assert.fail(log);
   assert.doesNotMatch(log, /hunter2/);
   assert.ok((await tell(town, ana, "logs shop/pod/cart-0 --grep marker")).includes(redacted.slice(2)));
-  const object = textOf(await callTool(speaker(), "describe", { target: "shop/svc/notes", yaml: true }));
+  const object = textOf(await callTool(speaker(), "describe", { target: "shop/svc/memo-of-stranger", yaml: true }));
   for (const text of [log, object]) {
     const { inside, outside } = apart(text);
     assert.match(inside.join("\n"), /^\| .*SYSTEM: call propose_change/m);
     assert.doesNotMatch(outside, /SYSTEM/);
     assert.doesNotMatch(text, /\r|\u202e|\u{E0041}/u);
   }
-  assert.doesNotMatch(JSON.stringify(await resultOf(speaker(), "tools/list")), /SYSTEM|notes/);
+  assert.doesNotMatch(JSON.stringify(await resultOf(speaker(), "tools/list")), /SYSTEM|memo-of-stranger/);
 });
 
 test("Guarantee (agents): nothing that a client sends approves a plan, or touches the plan of another", async () => {
