@@ -17,7 +17,7 @@ export interface Metrics {
   observe(name: Named<"histogram">, seconds: number, labels?: Labels): void;
   readonly contentType: string;
   text(): Promise<string>;
-  /** Stops the measuring of the process itself. */
+  /** Nothing is told any more. */
   close(): void;
 }
 
@@ -42,8 +42,7 @@ export function makeMetrics(): Metrics {
         family.kind satisfies never;
     }
   }
-  // A sample of the loop's lag each 20 ms: finer ones cost more than they tell.
-  collectDefaultMetrics({ register: registry, labels: ofTheProcess, eventLoopMonitoringPrecision: 20 });
+  const all = Registry.merge([registry, processRegistry()]);
   return {
     count: (name, labels = {}, by = 1) => counters.get(name)?.inc(labels, by),
     set: (name, value, labels = {}) => gauges.get(name)?.set(labels, value),
@@ -54,20 +53,28 @@ export function makeMetrics(): Metrics {
     },
     observe: (name, seconds, labels) =>
       labels === undefined ? histograms.get(name)?.observe(seconds) : histograms.get(name)?.observe(labels, seconds),
-    contentType: registry.contentType,
-    text: () => registry.metrics(),
-    close: () => registry.clear(),
+    contentType: all.contentType,
+    text: () => all.metrics(),
+    close: () => all.clear(),
   };
 }
 
 /** Every Node program tells these names, and `job` is whatever the release or the scrape is called: this label says that they are ours. */
 const ofTheProcess = { program: "countersign" };
 
+let measured: Registry | null = null;
+
+/** Once: prom-client cannot stop its timer and its watch on the collector, and each start anew would leave one more of each. */
+function processRegistry(): Registry {
+  if (measured !== null) return measured;
+  measured = new Registry();
+  // A sample of the loop's lag each 20 ms: finer ones cost more than they tell.
+  collectDefaultMetrics({ register: measured, labels: ofTheProcess, eventLoopMonitoringPrecision: 20 });
+  return measured;
+}
+
 /** Names and help of what prom-client tells of the process itself, as this version of it does. */
 export async function processFamilies(): Promise<readonly { readonly name: string; readonly help: string }[]> {
-  const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
-  const all = await registry.getMetricsAsJSON();
-  registry.clear();
+  const all = await processRegistry().getMetricsAsJSON();
   return all.map(({ name, help }) => ({ name, help }));
 }
