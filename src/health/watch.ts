@@ -57,7 +57,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   let wasWell = false;
 
   async function round(): Promise<void> {
-    const looks = await Promise.all(options.probes.map((probe) => lookAt(probe, options, stopping.signal)));
+    const looks = await lookAtAll(options, stopping.signal);
     const stepped = step(known, looks, clock.now());
     for (const { level, message, fields } of linesOf(known, stepped)) log[level](message, fields);
     known = stepped.known;
@@ -104,11 +104,17 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   };
 }
 
-async function lookAt(probe: Probe, { clock, log }: WatchOptions, stopping: AbortSignal): Promise<Look> {
+/** All begin at once, so one deadline is that of each. */
+async function lookAtAll({ probes, clock, log }: WatchOptions, stopping: AbortSignal): Promise<readonly Look[]> {
   const deadline = new AbortController();
   const late = clock
     .wait(lookWithinMs, AbortSignal.any([deadline.signal, stopping]))
     .then(() => "The check got no answer.");
+  // A reason that is at hand: without one an error is made each time.
+  return Promise.all(probes.map((probe) => lookAt(probe, late, log))).finally(() => deadline.abort("over"));
+}
+
+async function lookAt(probe: Probe, late: Promise<string>, log: WatchOptions["log"]): Promise<Look> {
   try {
     return lookOf(probe, await Promise.race([probe.look(), late]));
   } catch (error) {
@@ -118,8 +124,6 @@ async function lookAt(probe: Probe, { clock, log }: WatchOptions, stopping: Abor
     });
     const isStores = error instanceof StoreUnavailable;
     return lookOf(probe, isStores ? storeAway(error).message : "The check failed: see the bot's log.");
-  } finally {
-    deadline.abort();
   }
 }
 
