@@ -2,6 +2,7 @@
 import { Worker } from "node:worker_threads";
 import type { Picture } from "../core/picture.ts";
 import type { Clock } from "../core/ports/clock.ts";
+import { threadEnv } from "../core/thread-env.ts";
 import type { Asked, Drawn } from "./worker.ts";
 
 export interface Pictures {
@@ -34,7 +35,7 @@ export function openPictures(clock: Clock): Pictures {
   const begin = (): Worker => {
     const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
     const begun = new Worker(new URL(file, import.meta.url), {
-      env: {},
+      env: threadEnv(),
       resourceLimits: { maxOldGenerationSizeMb: 192 },
     });
     const lost = (error?: unknown): void => {

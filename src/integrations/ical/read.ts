@@ -1,5 +1,6 @@
 // A calendar's text read in a thread of its own, within a time and a memory.
 import { Worker } from "node:worker_threads";
+import { threadEnv } from "../../core/thread-env.ts";
 import type { Occurrence, Wanted } from "./events.ts";
 
 export type Read =
@@ -14,7 +15,7 @@ export function readCalendar(text: string, wanted: Wanted): Promise<Read> {
   const worker = new Worker(new URL(file, import.meta.url), {
     workerData: { text, wanted },
     resourceLimits: { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 16, stackSizeMb: 4 },
-    env: {},
+    env: threadEnv(),
   });
   return new Promise((resolve) => {
     const end = (read: Read): void => {

@@ -2,6 +2,7 @@
 import { Worker } from "node:worker_threads";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { threadEnv } from "../../core/thread-env.ts";
 import { deadlineOf, defaultLimits, type ManifestLimits, weightOf } from "./limits.ts";
 import type { Job } from "./worker.ts";
 
@@ -54,7 +55,7 @@ function startWorker(): Worker {
   const worker = new Worker(new URL(file, import.meta.url), {
     // A document needs some 60 times its size, and clusters take none above 3 MB; this is the wall behind the other limits.
     resourceLimits: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 32, stackSizeMb: 4 },
-    env: {},
+    env: threadEnv(),
   });
   worker.unref();
   return worker;
