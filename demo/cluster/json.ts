@@ -71,9 +71,14 @@ export function equal(left: Json | undefined, right: Json | undefined): boolean 
   if (Array.isArray(left) && Array.isArray(right))
     return left.length === right.length && left.every((item, index) => equal(item, right[index]));
   if (!isObject(left) || !isObject(right)) return false;
-  const keys = Object.keys(left).filter((key) => left[key] !== undefined);
-  if (keys.length !== Object.keys(right).filter((key) => right[key] !== undefined).length) return false;
-  return keys.every((key) => right[key] !== undefined && equal(left[key], right[key]));
+  let unmatched = 0;
+  for (const key in left) {
+    if (left[key] === undefined) continue;
+    if (!equal(left[key], right[key])) return false;
+    unmatched += 1;
+  }
+  for (const key in right) if (right[key] !== undefined) unmatched -= 1;
+  return unmatched === 0;
 }
 
 /** JSON with the keys of every object in order, so that equal trees have equal text. */

@@ -42,7 +42,7 @@ export class Storage {
     if (kind === undefined) return [];
     const slots = this.#slots(resource, kind);
     const wanted = namespace === "" ? slots : slots.filter((one) => one.startsWith(`${namespace}/`));
-    return wanted.flatMap((one) => kind.get(one) ?? []);
+    return wanted.map((one) => kind.get(one)).filter((object) => object !== undefined);
   }
 
   #slots(resource: string, kind: ReadonlyMap<string, KubeObject>): readonly string[] {

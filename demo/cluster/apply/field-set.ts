@@ -34,7 +34,10 @@ export function isEmpty(set: FieldSet): boolean {
 export const hasMember = (set: FieldSet, element: string): boolean => set.get(element)?.member === true;
 export const below = (set: FieldSet, element: string): FieldSet => set.get(element)?.below ?? emptySet();
 
+/** The result shares what only one side has: nothing is inserted into a set once it is made. */
 function combine(left: FieldSet, right: FieldSet, keeps: (inLeft: boolean, inRight: boolean) => boolean): FieldSet {
+  if (right.size === 0) return keeps(true, false) ? left : right;
+  if (left.size === 0) return keeps(false, true) ? right : left;
   const out = emptySet();
   for (const element of new Set([...left.keys(), ...right.keys()])) {
     const member = keeps(hasMember(left, element), hasMember(right, element));

@@ -58,13 +58,14 @@ const size = (value: Json | undefined): number =>
 
 function walk(found: Comparison, pair: Pair, type: Type, path: FieldPath): void {
   const { before, after } = pair;
+  if (equal(before, after)) return;
   const shape = shapeOf(type, after ?? before);
   const isLeaf = shape.kind === "leaf" || (size(before) === 0 && size(after) === 0);
   if (isLeaf) {
     if (path.length === 0) return;
     if (before === undefined) insert(found.added, path);
     else if (after === undefined) insert(found.removed, path);
-    else if (!equal(before, after)) insert(found.modified, path);
+    else insert(found.modified, path);
     return;
   }
   if (shape.kind === "list") {
