@@ -3,7 +3,18 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message, Obj } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, breathMs, errorsOf, idOf, plant, recorded, released, until, writesFor } from "../support/story.ts";
+import {
+  ask,
+  breathMs,
+  errorsOf,
+  idOf,
+  isRecorded,
+  plant,
+  recorded,
+  released,
+  until,
+  writesFor,
+} from "../support/story.ts";
 import { actionIdOf, ana, ben, chloe, dev, finn, startTown, type Town, writesOf } from "../support/town.ts";
 
 interface Here {
@@ -203,9 +214,10 @@ test("Guarantee (approvals): Double clicks and repeated deliveries count as one 
       }
     }),
   );
-  // One person has one topmost form: whoever's was shut by the next one votes again.
+  // One person has one topmost form, and those of the storm still open: whoever's was covered by another votes again.
   for (const card of stormed) {
-    for (const user of [ben, finn, ben, finn]) await town.vote(user, card, "approve").catch(() => undefined);
+    do for (const user of [ben, finn, ben, finn]) await town.vote(user, card, "approve").catch(() => undefined);
+    while (!(await isRecorded(town, idOf(card), "request.approved")));
   }
   // A leap in the middle of an execution would make what it knows of freezes too old to write upon.
   for (const card of stormed) await recorded(town, idOf(card), "execution.ended");
