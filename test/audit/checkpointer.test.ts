@@ -1,4 +1,5 @@
 // The log's head is signed in time, and never when the log does not continue what was signed before.
+
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,6 +20,7 @@ import { canonicalJson } from "../../src/core/digest.ts";
 import type { Json } from "../../src/core/json.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { manualClock, random, sampleEvent, silent, temporaryDirectory, temporaryStore } from "../store/samples.ts";
+import { pause } from "../support/pause.ts";
 
 interface Place {
   readonly data: string;
@@ -96,8 +98,7 @@ test("Guarantee (audit): New entries are signed every minute", async (t) => {
   assert.deepEqual(await sizesIn(at, signer).catch(() => []), []);
   await append(store, 3);
   clock.set(clock.now() + 60_000);
-  while ((await checkpointsIn(at.outside).catch(() => [])).length === 0)
-    await new Promise((resolve) => setImmediate(resolve));
+  while ((await checkpointsIn(at.outside).catch(() => [])).length === 0) await pause();
   await checkpointer.check();
   clock.set(clock.now() + 60_000);
   await checkpointer.check();

@@ -1,4 +1,5 @@
 // What whoever runs jobs must do, with a queue or without: one suite for each way.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
@@ -6,6 +7,7 @@ import type { Behind, JobHandler, JobHandlers, Jobs, JobsOptions } from "../../s
 import type { Job, JobKind, Store } from "../../src/core/ports/store.ts";
 import { readSetting } from "../../src/core/settings.ts";
 import { requestId } from "../store/samples.ts";
+import { pause } from "../support/pause.ts";
 
 export const defaultLimits = jobsConfig(readSetting(jobs, {})).limits;
 
@@ -73,9 +75,9 @@ const patienceMs = 30_000;
 /** Looks until it holds. */
 export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
   const end = performance.now() + patienceMs;
-  for (let turn = 0; !(await holds()); turn += 1) {
+  while (!(await holds())) {
     if (performance.now() > end) assert.fail(`it never came to hold: ${what}`);
-    await new Promise((resolve) => (turn % 50 === 49 ? setTimeout(resolve, 5) : setImmediate(resolve)));
+    await pause();
   }
 }
 

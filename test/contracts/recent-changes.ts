@@ -1,9 +1,11 @@
 // What the watches tell of changes, on whichever API server: objects by others, and metadata alone of ConfigMaps and Secrets.
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type Json, type JsonObject, textAt, at as valueAt } from "../../src/core/json.ts";
 import type { ChangedObject, RecentChange } from "../../src/core/ports/recent-changes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { pause } from "../support/pause.ts";
 import type { ContractCluster } from "./clusters.ts";
 
 export interface ChangesBed extends ContractCluster {
@@ -12,7 +14,7 @@ export interface ChangesBed extends ContractCluster {
 }
 
 async function until(check: () => Promise<boolean>): Promise<void> {
-  while (!(await check())) await new Promise((resolve) => setImmediate(resolve));
+  while (!(await check())) await pause();
 }
 
 const metadata = (kind: string): string => `application/json;as=${kind};g=meta.k8s.io;v=v1`;

@@ -1,4 +1,5 @@
 // The demo as a newcomer meets it: it goes on where it ended, and says plainly why it can't start.
+
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -10,6 +11,7 @@ import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts"
 import type { PageState } from "../../demo/slack/page-protocol.ts";
 import { type Demo, type DemoOptions, startDemo } from "../../demo/start.ts";
 import { silent } from "../store/samples.ts";
+import { longPause } from "../support/pause.ts";
 
 /** Hooks run in the order they were given: the demos end before their directory goes. */
 const running = new Map<string, Demo[]>();
@@ -50,7 +52,7 @@ async function until(demo: Demo, isSo: (state: PageState) => boolean): Promise<P
   for (;;) {
     const state = await stateOf(demo);
     if (isSo(state)) return state;
-    await new Promise((resolve) => setImmediate(resolve));
+    await longPause();
   }
 }
 

@@ -1,4 +1,5 @@
 // The demo's sign-in: its ports stay or move, what people changed stays, and access ends without the bot.
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -12,6 +13,7 @@ import { DEMO_REAPER, signInRights } from "../../demo/cluster/seed/rights.ts";
 import { demoConfig, keepConfig } from "../../demo/config.ts";
 import { startDemoReaper } from "../../demo/reaper.ts";
 import { silent } from "../store/samples.ts";
+import { pause } from "../support/pause.ts";
 
 function directoryFor(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), "countersign-demo-"));
@@ -92,7 +94,7 @@ test("what was granted is removed by an account of its own, which may give nothi
   cluster.kubeconfig(DEMO_REAPER, kubeconfig);
   const reaper = await startDemoReaper(kubeconfig, "countersign-grants", silent);
   t.after(() => reaper.stop());
-  while (cluster.objects.get(binding) !== undefined) await new Promise((resolve) => setImmediate(resolve));
+  while (cluster.objects.get(binding) !== undefined) await pause();
   const writes = cluster.requests().filter((entry) => entry.method !== "GET");
   assert.deepEqual(
     writes.map((entry) => [entry.user, entry.method, entry.code]),

@@ -1,4 +1,5 @@
 // A change in an outside system is sent once, found by its key when nobody heard the answer, and read back.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { openDesk } from "../../bench/parts/desk.ts";
@@ -13,6 +14,7 @@ import { effectOf } from "../../src/dispatch/execute/effects.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { effectVerbs, FakeSystem } from "../support/fake-system.ts";
 import { JumpClock } from "../support/jump-clock.ts";
+import { pause } from "../support/pause.ts";
 import { hurried } from "../support/story.ts";
 
 const anything: Rule["match"] = {
@@ -74,7 +76,7 @@ function ended({ deps, clock }: Here, { id }: Request): Promise<Request> {
     for (;;) {
       const now = await deps.store.requests.get(id);
       if (now !== null && now.endedAt !== null) return now;
-      await new Promise((resolve) => setImmediate(resolve));
+      await pause();
     }
   };
   return hurried(clock, end());

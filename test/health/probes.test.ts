@@ -1,4 +1,5 @@
 // When each part counts as away, and when it does not.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Refusing } from "../../src/core/parts.ts";
@@ -6,6 +7,7 @@ import { refuse } from "../../src/core/refusal.ts";
 import { probesOf, type Watched } from "../../src/health/probes.ts";
 import { manualClock, temporaryStore } from "../store/samples.ts";
 import { HandClock } from "../support/hand-clock.ts";
+import { pause } from "../support/pause.ts";
 
 const now = 1_800_000_000_000;
 const nothingRefused: Refusing = {
@@ -105,7 +107,7 @@ test("a store that hangs is away, and is back once it takes a transaction again"
   hang(false);
   failed.last = true;
   const probe = async (): Promise<boolean> => !(await away(of)).includes("store");
-  while (!(await probe())) await new Promise((resolve) => setImmediate(resolve));
+  while (!(await probe())) await pause();
   const [store_] = probesOf({ ...watched({}), ...of }, []);
   assert.equal(await store_?.look(), null);
 });

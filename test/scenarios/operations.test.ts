@@ -1,4 +1,5 @@
 // The bot as those who run it see it: what it tells of itself while it works, and when a part of it is away.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Bot } from "../../src/main.ts";
@@ -7,6 +8,7 @@ import { processFamilies } from "../../src/metrics/registry.ts";
 import { onDashboard, rules, tellingIn, wrongIn } from "../deploy/watched.ts";
 import { breakStore, mendStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";
+import { longPause } from "../support/pause.ts";
 import { ask, hurried, idOf, until } from "../support/story.ts";
 import { wordsOf } from "../support/talk.ts";
 import { ana, ben, finn, startTown } from "../support/town.ts";
@@ -48,7 +50,7 @@ test("metrics say what happened, under the documented names and labels, and hold
   await town.vote(finn, card, "approve");
   await until(town, card, "is done and verified");
   await town.slack.as(ana).command("#payments", "/ops", "status checkout");
-  while ((await page(bot, "/readyz")).status !== 200);
+  while ((await page(bot, "/readyz")).status !== 200) await longPause();
   const { status, text } = await page(bot, "/metrics");
   assert.equal(status, 200);
   const samples = samplesOf(text);
@@ -98,7 +100,7 @@ test("it is ready once it serves; a cluster that is away makes it unready, is sa
   t.after(() => clearInterval(hand));
   const become = async (status: number, path = "/readyz") => {
     let now = await page(bot, path);
-    while (now.status !== status) now = await page(bot, path);
+    for (; now.status !== status; now = await page(bot, path)) await longPause();
     return now.text;
   };
   await become(200);
@@ -106,7 +108,7 @@ test("it is ready once it serves; a cluster that is away makes it unready, is sa
   // On a slow machine more may be late by a clock that hurries so, and be said before the cluster is.
   const isSaid = (text: string): boolean =>
     (JSON.parse(text) as { notReady: { part: string }[] }).notReady.some(({ part }) => part === "cluster:production");
-  while (!isSaid(await become(503)));
+  while (!isSaid(await become(503))) await longPause();
   await become(200, "/readyz?exclude=cluster");
   assert.equal((await page(bot, "/healthz")).status, 200);
   await slack.waitForMessage((one) => /^Not working: .*Cluster production/.test(one.text), 60_000);
@@ -174,11 +176,11 @@ test("Slack that takes no messages is said in status, and once it takes them tol
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
   const { slack } = town;
-  const bot = await town.startBot({ clock });
+  await town.startBot({ clock });
   slack.failNext("chat.postMessage", { status: 503 }, 100_000);
   await slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes");
   const isNews = async () => {
-    while (!town.faults.some((one) => /not sent yet.*"C0GENERAL"/.test(one))) await page(bot, "/readyz");
+    while (!town.faults.some((one) => /not sent yet.*"C0GENERAL"/.test(one))) await longPause();
   };
   await hurried(clock, isNews());
   await slack.as(ana).command("#payments", "/ops", "status");

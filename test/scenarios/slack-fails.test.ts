@@ -1,10 +1,12 @@
 // Slack away, slow or refusing while the bot starts and afterwards: it waits and says for what, and a lost token is named at once.
+
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
 import type { Fault } from "../../demo/slack/faults.ts";
 import type { Bot } from "../../src/main.ts";
+import { longPause } from "../support/pause.ts";
 import { recordingLog } from "../support/slack-bench.ts";
 import { ana, startTown } from "../support/town.ts";
 
@@ -57,7 +59,7 @@ test("a start that waits says for what", async (t) => {
       ({ text }) => text,
       () => "",
     );
-    await new Promise((resolve) => setImmediate(resolve));
+    await longPause();
   }
   assert.match(seen, /The bot is starting and waits for Slack: rate limited for 2000 ms/);
   await starting;
@@ -67,16 +69,16 @@ test("a revoked token is named at once: in health, in the log, and to whoever as
   const town = await startTown(t);
   const log = recordingLog();
   const bot = await town.startBot({ log });
-  while ((await ready(bot.operationsPort)).status !== 200);
+  while ((await ready(bot.operationsPort)).status !== 200) await longPause();
   town.slack.setApp({ installed: false });
   const end = Date.now() + 20_000;
   let seen = await ready(bot.operationsPort);
-  while (seen.status === 200 && Date.now() < end) seen = await ready(bot.operationsPort);
+  for (; seen.status === 200 && Date.now() < end; seen = await ready(bot.operationsPort)) await longPause();
   assert.match(seen.text, /Slack rejects the bot's token \(account_inactive\).*SLACK_BOT_TOKEN/);
   assert.ok(log.told.some(({ level, message }) => level === "error" && /rejects the bot's token/.test(message)));
   await town.slack.as(ana).command("#payments", "/ops", "restart checkout");
   const told = await town.slack.waitForMessage(({ ephemeralTo }) => ephemeralTo === ana);
   assert.match(JSON.stringify(told.blocks), /Slack rejects the bot's token/);
   town.slack.setApp({ installed: true });
-  while ((await ready(bot.operationsPort)).status !== 200);
+  while ((await ready(bot.operationsPort)).status !== 200) await longPause();
 });

@@ -1,4 +1,5 @@
 // The operations listener: alive apart from the main loop, and honest when the main loop is not.
+
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,6 +10,7 @@ import type { PartHealth } from "../../src/core/ports/health.ts";
 import { type Answers, listenForOperations } from "../../src/server/operations/listen.ts";
 import { readiness } from "../../src/server/operations/ready.ts";
 import { silent } from "../store/samples.ts";
+import { longPause } from "../support/pause.ts";
 
 async function listening(t: TestContext, answers: Answers) {
   const listener = await listenForOperations({ host: "127.0.0.1", port: 0, answers, log: silent });
@@ -43,7 +45,7 @@ test("a main loop that stands still is unhealthy and not ready, and both are ans
   assert.equal((await fetch(`${at}/readyz`)).status, 200);
   child.stdin.write("stand still\n");
   let health = await fetch(`${at}/healthz`);
-  while (health.status === 200) health = await fetch(`${at}/healthz`);
+  for (; health.status === 200; health = await fetch(`${at}/healthz`)) await longPause();
   assert.match(await health.text(), /^the main loop has been blocked for \d+ s\n$/);
   const ready = await fetch(`${at}/readyz`);
   assert.equal(ready.status, 503);

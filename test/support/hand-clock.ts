@@ -1,5 +1,7 @@
 // A clock that moves only when a test says so, and remembers what was waited for.
+
 import type { Clock } from "../../src/core/ports/clock.ts";
+import { pause } from "./pause.ts";
 
 interface Waiting {
   readonly dueAt: number;
@@ -50,5 +52,8 @@ export class HandClock implements Clock {
 
 /** Lets everything else run until the check holds; the test's own timeout is the end. */
 export async function eventually(check: () => boolean): Promise<void> {
-  while (!check()) await new Promise((resolve) => setImmediate(resolve));
+  for (let turn = 0; !check(); turn += 1) {
+    if (turn < 20) await new Promise((resolve) => setImmediate(resolve));
+    else await pause();
+  }
 }

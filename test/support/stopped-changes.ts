@@ -1,4 +1,5 @@
 // A cause for which changes are refused, looked for in every place in which somebody could learn of it.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import type { Bot } from "../../src/main.ts";
 import { findBot } from "../../src/server/control-client.ts";
 import type { Stopped } from "../../src/server/operations/ready.ts";
 import { rules } from "../deploy/watched.ts";
+import { longPause, pause } from "./pause.ts";
 import type { Place } from "./town.ts";
 
 export interface Line {
@@ -40,14 +42,15 @@ async function metricOf({ bot }: Pick<Here, "bot">, cause: string): Promise<stri
 
 /** `/readyz`, a metric, one line of the log and doctor say the same; an alert watches it, and its runbook is there. */
 export async function seenEverywhere(here: Here, cause: string): Promise<string> {
-  let stopped: Stopped | undefined;
-  while (stopped === undefined) stopped = (await stoppedNow(here)).find((one) => one.cause === cause);
+  const look = async () => (await stoppedNow(here)).find((one) => one.cause === cause);
+  let stopped = await look();
+  for (; stopped === undefined; stopped = await look()) await longPause();
   const { says, runbook } = stopped;
   assert.equal(await metricOf(here, cause), "1");
   const [part] = cause.split(":");
   const stops = ({ message, fields }: Line): boolean => message === "all changes are refused" && fields.part === part;
   // What may be down for a moment is a line only once it lasts.
-  while (!here.lines.some(stops)) await new Promise((resolve) => setImmediate(resolve));
+  while (!here.lines.some(stops)) await pause();
   const told = here.lines.filter(stops);
   assert.deepEqual(
     told.map(({ fields }) => untimed(String(fields.why))),
@@ -74,10 +77,10 @@ const untimed = (says: string): string => says.replace(/\d+ s behind/, "behind")
 
 /** Changes go on: nothing says any more that they are stopped. */
 export async function goneEverywhere(here: Here, cause: string): Promise<void> {
-  while ((await stoppedNow(here)).some((one) => one.cause === cause));
+  while ((await stoppedNow(here)).some((one) => one.cause === cause)) await longPause();
   assert.equal(await metricOf(here, cause), "0");
   const [part] = cause.split(":");
   const goesOn = ({ message, fields }: Line): boolean =>
     message === "changes are allowed again" && fields.part === part;
-  while (!here.lines.some(goesOn)) await new Promise((resolve) => setImmediate(resolve));
+  while (!here.lines.some(goesOn)) await pause();
 }

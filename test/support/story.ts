@@ -1,4 +1,5 @@
 // Steps that the scenarios share: asking, reading a card, and what the sample cluster saw of a request.
+
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { SampleCluster } from "../../demo/cluster/cluster.ts";
@@ -9,6 +10,7 @@ import type { Message } from "../../demo/slack/records.ts";
 import type { AuditRecord } from "../../src/core/audit.ts";
 import { findBot } from "../../src/server/control-client.ts";
 import type { JumpClock } from "./jump-clock.ts";
+import { longPause, pause } from "./pause.ts";
 import { ana, eve, type Place, type Town, writesOf } from "./town.ts";
 
 export const shop = (name: string) => ({ kind: "Deployment", namespace: "shop", name });
@@ -22,7 +24,7 @@ export function plant(cluster: SampleCluster, name: string, image = "registry.ac
 export async function released(cluster: SampleCluster, name: string): Promise<void> {
   const isThere = () =>
     cluster.objects.list("ReplicaSet", "shop").some((set) => set.metadata.name.startsWith(`${name}-`));
-  while (!isThere()) await new Promise((resolve) => setImmediate(resolve));
+  while (!isThere()) await pause();
 }
 
 /** What refills Slack's pace: posts and updates wait for nobody after a jump by this much. */
@@ -104,7 +106,7 @@ export async function isRecorded(town: Place, id: string, code: string): Promise
 }
 
 export async function recorded(town: Place, id: string, code: string): Promise<void> {
-  while (!(await isRecorded(town, id, code)));
+  while (!(await isRecorded(town, id, code))) await longPause();
 }
 
 /** Called with every request just before the sample cluster does it. */

@@ -1,5 +1,7 @@
 // Talking to the bot in a scenario: a command, its answer, and the countersigning of what it asks for.
+
 import type { Message } from "../../demo/slack/records.ts";
+import { longPause } from "./pause.ts";
 import { ben, type Place } from "./town.ts";
 
 /** The text of a message, blocks included, escapes undone enough to be read. */
@@ -29,7 +31,7 @@ export async function tell(town: Place, user: string, text: string): Promise<str
 export async function tellOnce(town: Place, user: string, text: string, stillUnderWay: RegExp): Promise<string> {
   const patient = Date.now() + 60_000;
   let answer = await tell(town, user, text);
-  while (stillUnderWay.test(answer) && Date.now() < patient) answer = await tell(town, user, text);
+  for (; stillUnderWay.test(answer) && Date.now() < patient; answer = await tell(town, user, text)) await longPause();
   return answer;
 }
 

@@ -1,9 +1,11 @@
 // Two sockets in Socket Mode: Slack renews one after the other, and what is typed meanwhile is taken, all of it and once.
+
 import assert from "node:assert/strict";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { type TestContext, test } from "node:test";
 import type { Surface } from "../../../src/core/ports/surface.ts";
 import { JumpClock } from "../../support/jump-clock.ts";
+import { pause } from "../../support/pause.ts";
 import { ANA, fakeSurface, type SlackBench, slackBench } from "../../support/slack-bench.ts";
 
 const apartMs = 60_000;
@@ -18,7 +20,7 @@ async function arrive(t: TestContext, answers: Partial<Surface> = {}) {
 
 /** As the bot knows them, which takes Slack's hello. */
 async function sockets({ connection }: SlackBench, count: number): Promise<void> {
-  while (connection.sockets().length !== count) await new Promise((resolve) => setImmediate(resolve));
+  while (connection.sockets().length !== count) await pause();
 }
 
 /** Without a pause, until it is told to stop; every command with a word of its own. */
@@ -40,7 +42,7 @@ function typing({ slack }: SlackBench) {
     typed,
     async more(count: number) {
       const until = typed.length + count;
-      while (typed.length < until) await new Promise((resolve) => setImmediate(resolve));
+      while (typed.length < until) await pause();
     },
     async stop() {
       isOver = true;
