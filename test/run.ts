@@ -1,9 +1,9 @@
 // `npm test`: files share a process, which spares each the loading of the program; six lanes fill two cores.
 import { spawn } from "node:child_process";
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, globSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
+import { makeScratch } from "./support/scratch.ts";
 
 /** Whole bots, one after another in three processes; what starts programs waits for them. */
 const bots = ["test/scenarios/", "test/guarantees/"];
@@ -22,16 +22,17 @@ const lanes: Readonly<Record<string, readonly string[]>> = {
   programs: files.filter(among(programs)),
 };
 
-/** At its end each process holds every refusal that its tests reached to the rules for words. */
-const words = ["--import", "./test/support/refusal-words.ts", "--import", "./test/support/property-seed.ts"];
-
 /** A collector that marks a heap of many whole bots again and again takes a quarter of a lane's time; memory is there. */
 const memory = ["--initial-heap-size=1000", "--min-semi-space-size=16", "--max-semi-space-size=64"];
 
-const reports = mkdtempSync(join(tmpdir(), "countersign-tests-"));
+const scratch = makeScratch();
 const cache = process.env.NODE_COMPILE_CACHE;
-/** Absolute, so that programs started in other directories find it. */
-const env = cache === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: resolve(cache) };
+const env = {
+  ...process.env,
+  TMPDIR: scratch,
+  // Absolute, so that programs started in other directories find it.
+  ...(cache === undefined ? {} : { NODE_COMPILE_CACHE: resolve(cache) }),
+};
 
 /** CPU seconds of all processes that have ended, with what they started; null where the system keeps no such file. */
 function cpuOfEnded(): number | null {
@@ -55,18 +56,9 @@ function cpuOfLane(): string {
 async function run([name, chosen]: [string, readonly string[]]): Promise<string> {
   const started = performance.now();
   // In a file: tests of the command line read what their process prints.
-  const report = join(reports, name);
+  const report = join(scratch, name);
   const reporter = ["--test-reporter=spec", `--test-reporter-destination=${report}`];
-  // The deadline is for what would wait for ever: it fails, and is named.
-  const args = [
-    ...memory,
-    ...words,
-    "--test",
-    "--test-isolation=none",
-    "--test-timeout=600000",
-    ...reporter,
-    ...chosen,
-  ];
+  const args = [...memory, ...reporter, "test/support/lane.ts", ...chosen];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"], env });
   const ended = new Promise<{ code: number; cpu: string }>((resolved) =>
     child.once("exit", (code) => resolved({ code: code ?? 1, cpu: cpuOfLane() })),
@@ -84,6 +76,6 @@ async function run([name, chosen]: [string, readonly string[]]): Promise<string>
 }
 
 const failures = (await Promise.all(Object.entries(lanes).map(run))).join("");
-rmSync(reports, { recursive: true, force: true });
+rmSync(scratch, { recursive: true, force: true });
 process.stdout.write(failures);
 process.exitCode = failures === "" ? 0 : 1;

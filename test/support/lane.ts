@@ -1,0 +1,50 @@
+// One process of `npm test`: the files that it is given, one after another, each as a suite. What a file starts is there only while
+// its tests run. A program and no `--import`, which each thread of each bot would load again.
+import "./refusal-words.ts";
+import "./property-seed.ts";
+import { type AsyncHook, createHook } from "node:async_hooks";
+import { flushCompileCache } from "node:module";
+import { after, describe } from "node:test";
+import { pathToFileURL } from "node:url";
+import { inspect } from "node:util";
+
+/** For what would wait for ever: it fails, and is named. */
+const timeout = 600_000;
+
+/** The hooks that are switched on meanwhile. */
+function hooksOf(work: () => void): readonly AsyncHook[] {
+  const all: AsyncHook = Object.getPrototypeOf(createHook({}));
+  const { enable } = all;
+  const hooks: AsyncHook[] = [];
+  all.enable = function (this: AsyncHook) {
+    hooks.push(this);
+    return enable.call(this);
+  };
+  work();
+  all.enable = enable;
+  return hooks;
+}
+
+/**
+ * From its first use node:test follows every promise to its end, which is an eighth of what whole bots cost. It needs that while a
+ * file is read, to know whose suite a test is in; later only to name the test of an error that nothing caught.
+ */
+const following = hooksOf(() => after(() => undefined));
+
+let current = "";
+for (const event of ["uncaughtException", "unhandledRejection"])
+  process.on(event, (error: unknown) => {
+    process.exitCode = 1;
+    process.stdout.write(`✖ failing tests: ${event} during ${current}\n${inspect(error)}\n`);
+  });
+
+for (const file of process.argv.slice(2)) {
+  current = file;
+  for (const hook of following) hook.enable();
+  await describe(file, { timeout }, async () => {
+    await import(pathToFileURL(file).href);
+    for (const hook of following) hook.disable();
+    // Node would write it at the end; other lanes, threads and the programs that tests start need the same modules now.
+    flushCompileCache();
+  });
+}
