@@ -7,9 +7,17 @@ import { flushCompileCache } from "node:module";
 import { after, describe } from "node:test";
 import { pathToFileURL } from "node:url";
 import { inspect } from "node:util";
+import { keepThreads } from "./kept-threads.ts";
 
 /** For what would wait for ever: it fails, and is named. */
 const timeout = 600_000;
+
+/** These are about how threads start, hang and end. */
+const withOwnThreads = [
+  "test/store/faults.test.ts",
+  "test/server/operations.test.ts",
+  "test/scenarios/operations.test.ts",
+];
 
 /** The hooks that are switched on meanwhile. */
 function hooksOf(work: () => void): readonly AsyncHook[] {
@@ -40,6 +48,7 @@ for (const event of ["uncaughtException", "unhandledRejection"])
 
 for (const file of process.argv.slice(2)) {
   current = file;
+  keepThreads(!withOwnThreads.includes(file));
   for (const hook of following) hook.enable();
   await describe(file, { timeout }, async () => {
     await import(pathToFileURL(file).href);

@@ -1,0 +1,37 @@
+// A thread of kept-threads.ts: does for one store or listener after another what their own thread does.
+import { once } from "node:events";
+import { type MessagePort, parentPort } from "node:worker_threads";
+import type { ListenerOrders } from "../../src/server/operations/messages.ts";
+import type { WorkerOrders } from "../../src/store/messages.ts";
+
+export type Begin =
+  | { readonly begin: "store"; readonly orders: WorkerOrders }
+  | { readonly begin: "listener"; readonly orders: ListenerOrders };
+
+const port = parentPort as MessagePort;
+
+/** Whether all was closed in order. What a store that could not open still holds goes with the thread only. */
+async function store(orders: WorkerOrders): Promise<boolean> {
+  const { serve } = await import("../../src/store/serve.ts");
+  const closed = Promise.withResolvers<boolean>();
+  const close = (): void => closed.resolve(port.listenerCount("message") > 0);
+  serve({ on: port.on.bind(port), postMessage: port.postMessage.bind(port), close }, orders);
+  return closed.promise;
+}
+
+async function listener(orders: ListenerOrders): Promise<boolean> {
+  const { hear, serve } = await import("../../src/server/operations/serve.ts");
+  const server = serve(orders);
+  await new Promise<void>((ended) => port.on("message", (message) => (message === "end" ? ended() : hear(message))));
+  await new Promise((closed) => server.close(closed).closeAllConnections());
+  return true;
+}
+
+for (;;) {
+  const [next] = (await once(port, "message")) as [Begin];
+  const isClean = await (next.begin === "store" ? store(next.orders) : listener(next.orders));
+  if (!isClean) break;
+  port.removeAllListeners("message");
+  port.postMessage("free");
+}
+port.close();
