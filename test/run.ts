@@ -1,13 +1,19 @@
 // `npm test`: files share a process, which spares each the loading of the program; six lanes fill two cores.
 import { spawn } from "node:child_process";
-import { existsSync, globSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { makeScratch } from "./support/scratch.ts";
 
-/** Whole bots, one after another in three processes; what starts programs waits for them. */
-const bots = ["test/scenarios/", "test/guarantees/"];
-const programs = ["test/cli/", "test/cluster/", "test/demo/demo.test.ts", "test/released/"];
+/** Whole bots, also as programs. They wait about as long as they work, so they have four of the processes. */
+const bots = [
+  "test/scenarios/",
+  "test/guarantees/",
+  "test/cli/",
+  "test/cluster/",
+  "test/demo/demo.test.ts",
+  "test/released/",
+];
 /** Servers of ours and the verbs on them. */
 const servers = ["test/commands/", "test/contracts/", "test/demo/cluster/", "test/demo/slack/", "test/integrations/"];
 
@@ -17,9 +23,9 @@ const wholeBots = files.filter(among(bots));
 
 const lanes: Readonly<Record<string, readonly string[]>> = {
   "sample cluster and local slack": files.filter(among(servers)),
-  parts: files.filter((file) => !among([...bots, ...programs, ...servers])(file)),
-  ...Object.groupBy(wholeBots, (_, index) => `whole bots ${(index % 3) + 1}`),
-  programs: files.filter(among(programs)),
+  parts: files.filter((file) => !among([...bots, ...servers])(file)),
+  // Each file is run by the first of them that comes to it, so that they end together.
+  ...Object.fromEntries([1, 2, 3, 4].map((number) => [`whole bots ${number}`, wholeBots])),
 };
 
 /** A collector that marks a heap of many whole bots again and again takes a quarter of a lane's time; memory is there. */
@@ -30,6 +36,7 @@ const cache = process.env.NODE_COMPILE_CACHE;
 const env = {
   ...process.env,
   TMPDIR: scratch,
+  TAKEN_FILES: mkdtempSync(join(scratch, "taken-")),
   // Absolute, so that programs started in other directories find it.
   ...(cache === undefined ? {} : { NODE_COMPILE_CACHE: resolve(cache) }),
 };
@@ -67,9 +74,7 @@ async function run([name, chosen]: [string, readonly string[]]): Promise<string>
   const { code, cpu } = await ended;
   const said = printed + (existsSync(report) ? readFileSync(report, "utf8") : "");
   const seconds = ((performance.now() - started) / 1000).toFixed(0);
-  process.stdout.write(
-    `${said}\n${name}, ${chosen.length} files: ${seconds} s${cpu}, ${code === 0 ? "passed" : "FAILED"}\n\n`,
-  );
+  process.stdout.write(`${said}\n${name}: ${seconds} s${cpu}, ${code === 0 ? "passed" : "FAILED"}\n\n`);
   if (code === 0) return "";
   const failed = said.lastIndexOf("✖ failing tests:");
   return `${name}, exit code ${code}: ${failed === -1 ? "no test is named" : said.slice(failed)}\n`;

@@ -1,9 +1,12 @@
 // One process of `npm test`: the files that it is given, one after another, each as a suite. What a file starts is there only while
 // its tests run. A program and no `--import`, which each thread of each bot would load again.
+// To run files in the order of a report once more: node test/support/lane.ts FILE...
 import "./refusal-words.ts";
 import "./property-seed.ts";
 import { type AsyncHook, createHook } from "node:async_hooks";
+import { mkdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
+import { join } from "node:path";
 import { after, describe } from "node:test";
 import { pathToFileURL } from "node:url";
 import { inspect } from "node:util";
@@ -39,6 +42,19 @@ function hooksOf(work: () => void): readonly AsyncHook[] {
  */
 const following = hooksOf(() => after(() => undefined));
 
+/** Where several lanes are given a file, it is the first one's. */
+function take(file: string): boolean {
+  const taken = process.env.TAKEN_FILES;
+  if (taken === undefined) return true;
+  try {
+    mkdirSync(join(taken, encodeURIComponent(file)));
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    throw error;
+  }
+}
+
 let current = "";
 for (const event of ["uncaughtException", "unhandledRejection"])
   process.on(event, (error: unknown) => {
@@ -47,6 +63,7 @@ for (const event of ["uncaughtException", "unhandledRejection"])
   });
 
 for (const file of process.argv.slice(2)) {
+  if (!take(file)) continue;
   current = file;
   keepThreads(!withOwnThreads.includes(file));
   for (const hook of following) hook.enable();
