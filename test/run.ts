@@ -32,6 +32,9 @@ const lanes: Readonly<Record<string, readonly string[]>> = {
 const memory = ["--initial-heap-size=1000", "--min-semi-space-size=16", "--max-semi-space-size=64"];
 
 const scratch = makeScratch();
+// Also after Ctrl-C: it may be in memory.
+process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
+process.on("SIGINT", () => process.exit(130));
 const cache = process.env.NODE_COMPILE_CACHE;
 const env = {
   ...process.env,
@@ -81,6 +84,5 @@ async function run([name, chosen]: [string, readonly string[]]): Promise<string>
 }
 
 const failures = (await Promise.all(Object.entries(lanes).map(run))).join("");
-rmSync(scratch, { recursive: true, force: true });
 process.stdout.write(failures);
 process.exitCode = failures === "" ? 0 : 1;
