@@ -43,7 +43,8 @@ for (const [name, place] of places)
     const child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", stderr] });
     closeSync(stderr);
     t.after(() => void child.kill("SIGKILL"));
-    await town.slack.waitForConnections(1);
+    // From the sources the program takes seconds of CPU to load.
+    await town.slack.waitForConnections(1, 120_000);
     await town.slack.as(ana).command("#payments", "/ops", "help");
     await town.slack.waitUntil(() => town.slack.ephemerals(ana)[0], "an answer", 10_000);
     assert.equal((await fetch(`http://127.0.0.1:${port}/healthz`)).status, 200);

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json.ts";
-import { fastClock } from "../support/fast-clock.ts";
+import { pace } from "../support/procedures.ts";
 import { sharedTown } from "../support/shared-town.ts";
 import { errorsOf } from "../support/story.ts";
 import { approve, cardOf, cardSays, idOf, oneApproval, requestIn, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, breachesOf, writesOf } from "../support/town.ts";
 
 const town = await sharedTown({ config: oneApproval });
-await town.startBot({ clock: fastClock(8) });
+await town.startBot({ pace });
 
 const settings = (name: string, value: string, namespace = "shop") =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: ${namespace}}\ndata: {value: ${value}}\n`;
