@@ -82,6 +82,8 @@ test("Guarantee (audit): After 100 new entries they are signed without waiting f
   const at = place(t);
   const { store, signer, checkpointer, witness } = await start(t, at);
   await append(store, 250);
+  // The first may be the round that is under way, which began before the last entries.
+  await checkpointer.check();
   await checkpointer.check();
   const sizes = await sizesIn(at, signer);
   assert.equal(sizes.at(-1), 250);
