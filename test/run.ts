@@ -1,13 +1,19 @@
 // `npm test`: files share a process, which spares each the loading of the program; six lanes fill two cores.
 import { spawn } from "node:child_process";
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
+import { makeScratch } from "./support/scratch.ts";
 
-/** Whole bots, one after another in three processes; what starts programs waits for them. */
-const bots = ["test/scenarios/", "test/guarantees/"];
-const programs = ["test/cli/", "test/cluster/", "test/demo/demo.test.ts", "test/released/"];
+/** Whole bots, also as programs. They wait about as long as they work, so they have four of the processes. */
+const bots = [
+  "test/scenarios/",
+  "test/guarantees/",
+  "test/cli/",
+  "test/cluster/",
+  "test/demo/demo.test.ts",
+  "test/released/",
+];
 /** Servers of ours and the verbs on them. */
 const servers = ["test/commands/", "test/contracts/", "test/demo/cluster/", "test/demo/slack/", "test/integrations/"];
 
@@ -17,21 +23,26 @@ const wholeBots = files.filter(among(bots));
 
 const lanes: Readonly<Record<string, readonly string[]>> = {
   "sample cluster and local slack": files.filter(among(servers)),
-  parts: files.filter((file) => !among([...bots, ...programs, ...servers])(file)),
-  ...Object.groupBy(wholeBots, (_, index) => `whole bots ${(index % 3) + 1}`),
-  programs: files.filter(among(programs)),
+  parts: files.filter((file) => !among([...bots, ...servers])(file)),
+  // Each file is run by the first of them that comes to it, so that they end together.
+  ...Object.fromEntries([1, 2, 3, 4].map((number) => [`whole bots ${number}`, wholeBots])),
 };
-
-/** At its end each process holds every refusal that its tests reached to the rules for words. */
-const words = ["--import", "./test/support/refusal-words.ts", "--import", "./test/support/property-seed.ts"];
 
 /** A collector that marks a heap of many whole bots again and again takes a quarter of a lane's time; memory is there. */
 const memory = ["--initial-heap-size=1000", "--min-semi-space-size=16", "--max-semi-space-size=64"];
 
-const reports = mkdtempSync(join(tmpdir(), "countersign-tests-"));
+const scratch = makeScratch();
+// Also after Ctrl-C: it may be in memory.
+process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
+process.on("SIGINT", () => process.exit(130));
 const cache = process.env.NODE_COMPILE_CACHE;
-/** Absolute, so that programs started in other directories find it. */
-const env = cache === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: resolve(cache) };
+const env = {
+  ...process.env,
+  TMPDIR: scratch,
+  TAKEN_FILES: mkdtempSync(join(scratch, "taken-")),
+  // Absolute, so that programs started in other directories find it.
+  ...(cache === undefined ? {} : { NODE_COMPILE_CACHE: resolve(cache) }),
+};
 
 /** CPU seconds of all processes that have ended, with what they started; null where the system keeps no such file. */
 function cpuOfEnded(): number | null {
@@ -55,18 +66,9 @@ function cpuOfLane(): string {
 async function run([name, chosen]: [string, readonly string[]]): Promise<string> {
   const started = performance.now();
   // In a file: tests of the command line read what their process prints.
-  const report = join(reports, name);
+  const report = join(scratch, name);
   const reporter = ["--test-reporter=spec", `--test-reporter-destination=${report}`];
-  // The deadline is for what would wait for ever: it fails, and is named.
-  const args = [
-    ...memory,
-    ...words,
-    "--test",
-    "--test-isolation=none",
-    "--test-timeout=600000",
-    ...reporter,
-    ...chosen,
-  ];
+  const args = [...memory, ...reporter, "test/support/lane.ts", ...chosen];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"], env });
   const ended = new Promise<{ code: number; cpu: string }>((resolved) =>
     child.once("exit", (code) => resolved({ code: code ?? 1, cpu: cpuOfLane() })),
@@ -75,15 +77,12 @@ async function run([name, chosen]: [string, readonly string[]]): Promise<string>
   const { code, cpu } = await ended;
   const said = printed + (existsSync(report) ? readFileSync(report, "utf8") : "");
   const seconds = ((performance.now() - started) / 1000).toFixed(0);
-  process.stdout.write(
-    `${said}\n${name}, ${chosen.length} files: ${seconds} s${cpu}, ${code === 0 ? "passed" : "FAILED"}\n\n`,
-  );
+  process.stdout.write(`${said}\n${name}: ${seconds} s${cpu}, ${code === 0 ? "passed" : "FAILED"}\n\n`);
   if (code === 0) return "";
   const failed = said.lastIndexOf("✖ failing tests:");
   return `${name}, exit code ${code}: ${failed === -1 ? "no test is named" : said.slice(failed)}\n`;
 }
 
 const failures = (await Promise.all(Object.entries(lanes).map(run))).join("");
-rmSync(reports, { recursive: true, force: true });
 process.stdout.write(failures);
 process.exitCode = failures === "" ? 0 : 1;
