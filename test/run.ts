@@ -32,9 +32,9 @@ const lanes: Readonly<Record<string, readonly string[]>> = {
 const memory = ["--initial-heap-size=1000", "--min-semi-space-size=16", "--max-semi-space-size=64"];
 
 const scratch = makeScratch();
-// Also after Ctrl-C: it may be in memory.
+// Also after a signal: it may be in memory.
 process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
-process.on("SIGINT", () => process.exit(130));
+process.on("SIGINT", () => process.exit(130)).on("SIGTERM", () => process.exit(143));
 const cache = process.env.NODE_COMPILE_CACHE;
 const env = {
   ...process.env,

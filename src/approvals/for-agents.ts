@@ -40,7 +40,8 @@ function neverForAgents({ agents, digest }: Policy, { verb, verbKind }: Question
     ...{ kind: "deny", code: "denied-by-policy", rule: "", reason },
     ...{ because: [], policy: digest },
   });
-  if (agents === undefined) return denial("Agents are not allowed here: the configuration has no section “agents”.");
+  if (agents === undefined)
+    return denial("Agents are not allowed here. An admin can add the section “agents” to the configuration.");
   const isForPeople = ofSettings.has(verb) || verbKind === "own";
   return isForPeople ? denial(`An agent can't use “${verb}”. A person must type it.`) : null;
 }
