@@ -46,7 +46,9 @@ async function logIn(desk: Desk, mcpUrl: string): Promise<void> {
     const tab = await desk.page.context().newPage();
     await tab.goto(line.trim());
     await press(desk.beside(tab, "agent-login"), "the company asks whose agent it is", /(Sign in|Continue) as Ana/);
-    await tab.close();
+    // A tab that is closed while it navigates may never say that it is closed.
+    await tab.getByText("You can close this page").waitFor();
+    await desk.page.bringToFront();
   }
   assert.deepEqual(await ended, [0, null]);
 }
