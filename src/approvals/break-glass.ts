@@ -1,10 +1,11 @@
 // May this person run this request without its missing approvals? The policy's own permission for it.
 
+import { placeOf } from "../changes/object-places.ts";
 import type { BreakGlass } from "../core/break-glass.ts";
 import { durationText } from "../core/params.ts";
 import { assurances, type Person } from "../core/person.ts";
-import { procedureIn, settingChanges } from "../core/plan.ts";
-import type { Question } from "../core/policy.ts";
+import { objectChanges, type Plan, procedureIn, settingChanges } from "../core/plan.ts";
+import type { Match, Question } from "../core/policy.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Request } from "../core/request.ts";
 import { statementIn } from "../core/statement.ts";
@@ -31,7 +32,47 @@ export function mayBreak(rule: BreakGlass | undefined, { request, by, question }
   if (request.plan.drill !== undefined) return neverADrill();
   if (statementIn(request.plan) !== undefined) return neverAStatement();
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
-  return mayUse(rule, by) ?? (isPolicy ? neverThePolicy() : reaches(rule, question, request.plan.title));
+  return (
+    mayUse(rule, by) ??
+    (isPolicy ? neverThePolicy() : reaches(rule, asTypedRollback(rule, request.plan, question), request.plan.title))
+  );
+}
+
+/**
+ * A typed `rollback` that goes through the workload's owner is reached as that rollback, if all that the owner changes lies in the
+ * rule's clusters and namespaces. The app's own object stands elsewhere.
+ */
+function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question): Question {
+  if (plan.typedAs === undefined || reachesAll(match, question)) return question;
+  const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [placeOf(object)] : []));
+  const changed = question.places.filter(
+    (place) =>
+      !apps.some(
+        ({ kind, namespace, name }) => place.kind === kind && place.namespace === namespace && place.name === name,
+      ),
+  );
+  const { clusters, environments, namespaces } = match;
+  const scope: Match = { ...anything, clusters, environments, namespaces };
+  const { verb, args, places } = plan.typedAs;
+  return reachesAll(scope, { ...question, places: changed }) ? { ...question, verb, args, places } : question;
+}
+
+const anything: Match = {
+  verbs: [],
+  verbKinds: [],
+  groups: [],
+  clusters: [],
+  environments: [],
+  namespaces: [],
+  kinds: [],
+  names: [],
+  labels: {},
+  risks: [],
+  args: {},
+};
+
+function reachesAll(match: Match, question: Question): boolean {
+  return matchQuestion("breakglass", match, "permits", question).places.size === Math.max(question.places.length, 1);
 }
 
 export function notSetUp(): Refusal {
@@ -87,8 +128,7 @@ export function reaches(rule: BreakGlass, question: Question, title: string): Re
   const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
   if (risk !== undefined)
     return forbidden(`Break-glass can't be used for changes with the risk ${risk}.`, "Wait for its approvals.");
-  const places = Math.max(question.places.length, 1);
-  if (matchQuestion("breakglass", rule.match, "permits", question).places.size === places) return null;
+  if (reachesAll(rule.match, question)) return null;
   return forbidden(`The policy does not allow break-glass for this: ${title}.`, "Wait for its approvals.");
 }
 

@@ -12,7 +12,7 @@ import { limitProblems } from "./check-limits.ts";
 import { matchProblems } from "./check-match.ts";
 import { needProblems } from "./check-need.ts";
 import { pairProblems } from "./check-pairs.ts";
-import { assuranceProblems, tellProblems, tierProblems } from "./check-people.ts";
+import { assuranceProblems, slackGroupProblems, tellProblems, tierProblems } from "./check-people.ts";
 import { neverReached } from "./check-reach.ts";
 import { reasonProblems, ticketProblems } from "./check-reason.ts";
 import { calendarProblems, windowProblems } from "./check-time.ts";
@@ -45,6 +45,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
   const matching = [
     ...matchProblems(rule.match, [...path, "when"], facts),
     ...limitProblems(rule, path),
+    ...slackGroupProblems(rule, path, facts.policy.groups),
     ...incidentProblems(rule, index, facts),
     ...ciProblems(rule, index, facts),
     ...gateProblems(rule, index, facts),

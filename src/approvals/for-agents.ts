@@ -1,6 +1,8 @@
 // The decision for an agent: never laxer than its person's, and no change without an approval.
+
 import { agentsRule } from "../core/agent.ts";
 import type { Because, Decision, Policy, Question } from "../core/policy.ts";
+import { traitsOf } from "../core/verb-traits.ts";
 import { withoutAgent } from "./match-agent.ts";
 import { stepsAsked, withStep } from "./steps.ts";
 import { meetingEach } from "./strictest.ts";
@@ -9,11 +11,6 @@ import { meetingEach } from "./strictest.ts";
 type Decide = (question: Question, step?: { readonly at?: number }) => Decision;
 
 type Denial = Extract<Decision, { kind: "deny" }>;
-
-/** They change whether the bot acts, or who may. No halt stops them, so none could be a step of an agent's run either. */
-const ofSettings: ReadonlySet<string> = new Set([
-  ...["halt", "unhalt", "freeze", "unfreeze", "window open", "window close", "policy apply", "access review start"],
-]);
 
 /**
  * The rules are asked as the agent and as its person, and both answers must be met: so no rule, replacement or expression gives an
@@ -35,15 +32,17 @@ function outsideIncident(question: Question): Question {
   return question.incidents === undefined ? question : { ...question, incidents: { open: question.incidents.open } };
 }
 
-function neverForAgents({ agents, digest }: Policy, { verb, verbKind }: Question): Denial | null {
+function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typed }: Question): Denial | null {
   const denial = (reason: string): Denial => ({
     ...{ kind: "deny", code: "denied-by-policy", rule: "", reason },
     ...{ because: [], policy: digest },
   });
   if (agents === undefined)
     return denial("Agents are not allowed here. An admin can add the section “agents” to the configuration.");
-  const isForPeople = ofSettings.has(verb) || verbKind === "own";
-  return isForPeople ? denial(`An agent can't use “${verb}”. A person must type it.`) : null;
+  // A read also comes as a step of a runbook, or as a part of another answer.
+  const isPart = verbKind === "read" && typed === undefined;
+  if (isPart || traitsOf(verbs, verb)?.usableBy.includes("agents") === true) return null;
+  return denial(`An agent can't use “${verb}”. A person must type it.`);
 }
 
 /** Each requirement counts by itself, so that the agent's rules can't lengthen a time or raise the number of denials either. */

@@ -1,9 +1,9 @@
 // Says with a decision which incident relaxed or permitted it, or why none did.
 import type { Powers } from "../core/incident-powers.ts";
 import type { Decision, Policy, Question } from "../core/policy.ts";
+import { concerns, partsOf } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { powersUnder, relaxes } from "./match-incident.ts";
-import { stepsAsked } from "./steps.ts";
 
 export function withPowers(policy: Policy, question: Question, decide: (question: Question) => Decision): Decision {
   const decision = decide(question);
@@ -28,9 +28,10 @@ export function withPowers(policy: Policy, question: Question, decide: (question
 }
 
 /** The rules that would give something here if their incident counted. `elsewhere`: the decision outside its channel. */
-function triedRules({ rules }: Policy, question: Question, elsewhere: Decision) {
+function triedRules(policy: Policy, question: Question, elsewhere: Decision) {
+  const { rules } = policy;
   const lacksRule = elsewhere.kind === "deny" && elsewhere.code === "no-rule";
-  const changes = [question, ...stepsAsked(question)].filter(({ verbKind }) => verbKind === "change");
+  const changes = partsOf(policy, question).filter(({ verbKind }) => verbKind === "change");
   return rules
     .filter(
       (rule) =>
@@ -38,7 +39,9 @@ function triedRules({ rules }: Policy, question: Question, elsewhere: Decision) 
     )
     .flatMap((rule) =>
       changes
-        .filter((one) => matchQuestion(rule.name, rule.match, "permits", one).surely.size > 0)
+        .filter(
+          (one) => concerns(rule.match, one) && matchQuestion(rule.name, rule.match, "permits", one).surely.size > 0,
+        )
         .map((one) => ({ rule: rule.name, ...powersUnder(rule, one) })),
     );
 }

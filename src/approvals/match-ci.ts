@@ -3,9 +3,9 @@
 import { type CiCondition, ciKey } from "../core/ci.ts";
 import type { Match, Policy, Question } from "../core/policy.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
+import { partsOf } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
-import { stepsAsked } from "./steps.ts";
 
 /** A red build must not block `halt` or `policy apply`, unless the rule names them. */
 export function reachesChange({ verbs }: Match, { verb, verbKind, places }: Question): boolean {
@@ -30,13 +30,13 @@ export function ciConditions(match: Match, question: Question): readonly Conditi
 }
 
 /** The results that can change the decision, each once. Other requests never wait for GitHub. */
-export function ciNeeded({ rules }: Policy, question: Question): readonly CiCondition[] {
+export function ciNeeded(policy: Policy, question: Question): readonly CiCondition[] {
   const needed = new Map<string, CiCondition>();
-  for (const { name, match } of rules) {
+  for (const { name, match } of policy.rules) {
     if (match.ci === undefined) continue;
     const mayMatch = (part: Question) =>
       reachesChange(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if ([question, ...stepsAsked(question)].flatMap(bothWays).some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
+    if (partsOf(policy, question).flatMap(bothWays).some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
   }
   return [...needed.values()];
 }

@@ -3,16 +3,17 @@
 import type { Match, Policy, Question, Rule } from "../core/policy.ts";
 import type { GateCondition } from "../core/quality.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
+import { partsOf } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { reachesChange } from "./match-ci.ts";
-import { stepsAsked } from "./steps.ts";
 
 const ofDatasets = ["validate", "quarantine", "unquarantine"];
 
 /** A closed gate must not block `halt`, nor the verbs that open it or make it safe, unless the rule names them. */
 function counts(match: Match, question: Question): boolean {
-  return ofDatasets.includes(question.verb) ? match.verbs.includes(question.verb) : reachesChange(match, question);
+  const verb = question.impliedBy ?? question.verb;
+  return ofDatasets.includes(verb) ? match.verbs.includes(verb) : reachesChange(match, question);
 }
 
 export function gateConditions(match: Match, question: Question): readonly Condition[] {
@@ -26,13 +27,13 @@ export function gateConditions(match: Match, question: Question): readonly Condi
 }
 
 /** The gates that can change the decision. Other requests read no log. */
-export function gatesNeeded({ rules }: Policy, question: Question): readonly GateCondition[] {
+export function gatesNeeded(policy: Policy, question: Question): readonly GateCondition[] {
   const needed = new Map<string, GateCondition>();
-  for (const { name, match } of rules) {
+  for (const { name, match } of policy.rules) {
     if (match.quality === undefined) continue;
     const mayMatch = (part: Question) =>
       counts(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if ([question, ...stepsAsked(question)].flatMap(bothWays).some(mayMatch))
+    if (partsOf(policy, question).flatMap(bothWays).some(mayMatch))
       needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
   }
   return [...needed.values()];

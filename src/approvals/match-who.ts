@@ -6,19 +6,10 @@ import { asks, type Condition, type Holds, surest, yesOrNo } from "./condition.t
 import { fitsAny } from "./glob.ts";
 import { spelled } from "./spelled.ts";
 
-/** Who may not use the second does not get the same by the first; who may, is not let use the first by that. */
-const showsAs: ReadonlyMap<string, string> = new Map([
-  ["search", "logs"],
-  ["backup", "run"],
-  ["validate", "run"],
-  ["quarantine", "apply"],
-  ["unquarantine", "apply"],
-]);
-
-function isOfVerb(wanted: readonly string[], verb: string): Holds {
+/** A rule about the intent restricts the verb, and allows it nothing. */
+function isOfVerb(wanted: readonly string[], { verb, intent }: Question): Holds {
   if (fitsAny(wanted, verb)) return "yes";
-  const same = showsAs.get(verb);
-  return same !== undefined && fitsAny(wanted, same) ? "open" : "no";
+  return intent !== undefined && fitsAny(wanted, intent) ? "open" : "no";
 }
 
 export function whatConditions(match: Match, question: Question): readonly Condition[] {
@@ -26,7 +17,7 @@ export function whatConditions(match: Match, question: Question): readonly Condi
   const ask = (what: string, given: string, wanted: readonly string[], holds: boolean) =>
     conditions.push(asks(what, given, wanted, yesOrNo(holds)));
   if (match.verbs.length > 0)
-    conditions.push(asks("verb", question.verb, match.verbs, isOfVerb(match.verbs, question.verb)));
+    conditions.push(asks("verb", question.verb, match.verbs, isOfVerb(match.verbs, question)));
   if (match.verbKinds.length > 0)
     ask("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
   if (match.risks.length > 0) ask("risks", list(question.risks), match.risks, overlap(match.risks, question.risks));
@@ -55,6 +46,26 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
     return [...ofAsker, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
   if (!denies || beneficiary === undefined) return ofAsker;
   return surest(ofAsker, whoConditions(match, beneficiary, "who gains access"));
+}
+
+/** Slack's admins edit its user groups, so where a rule requires sign-in they are as good as unknown: they allow nothing, and still restrict. */
+export function withSureGroups(match: Match, question: Question): Question {
+  const { who, beneficiary } = question;
+  const asker = sureAs(match, who);
+  const gainer = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
+  if (gainer === (beneficiary ?? who)) return asker === who ? question : { ...question, who: asker };
+  return { ...question, who: asker, beneficiary: gainer };
+}
+
+function sureAs(match: Pick<PersonMatch, "assurance">, who: Asker): Asker {
+  const { groups, weakGroups = [], unknownGroups = [] } = who;
+  if (weakGroups.length === 0 || !requiresSignIn(match)) return who;
+  const sure = groups.filter((group) => !weakGroups.includes(group));
+  return { ...who, groups: sure, unknownGroups: [...unknownGroups, ...weakGroups] };
+}
+
+export function requiresSignIn({ assurance = "none" }: Pick<PersonMatch, "assurance">): boolean {
+  return assurances.indexOf(assurance) >= assurances.indexOf("linked");
 }
 
 function whoConditions(match: PersonMatch, who: Asker, whom: string): readonly Condition[] {

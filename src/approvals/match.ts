@@ -6,7 +6,7 @@ import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";
 import { timeConditions } from "./match-time.ts";
-import { peopleConditions, whatConditions } from "./match-who.ts";
+import { peopleConditions, whatConditions, withSureGroups } from "./match-who.ts";
 
 /**
  * How a rule reads what cannot be known: what a place leaves open, an expression that fails, who has not signed in. What
@@ -30,10 +30,11 @@ export function matchQuestion(
   name: string,
   match: Match,
   stance: Stance,
-  question: Question,
+  given: Question,
   /** Conditions that depend on more of the rule than its `when`. */
   more: (place: Place) => readonly Condition[] = () => [],
 ): Matched {
+  const question = withSureGroups(match, given);
   const general = [
     ...whatConditions(match, question),
     ...peopleConditions(match, question, stance === "denies"),

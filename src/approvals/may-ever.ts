@@ -3,6 +3,7 @@
 import { assurances, type Person } from "../core/person.ts";
 import type { Match, Policy, Question, Rule } from "../core/policy.ts";
 import { namesVerbsOf } from "../core/rule-verbs.ts";
+import { traitsOf } from "../core/verb-traits.ts";
 import { fitsAny } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
 import { isAboutOneself, rulesFor, tellsOfRules } from "./policy.ts";
@@ -21,9 +22,13 @@ export function mayEver(
   if (agent !== undefined && !mayEver(policy, verb, verbKind, self, system)) return false;
   const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => isOneOf(match, person));
   const isReplaced = (rule: Rule) => policy.rules.some((other) => other.replaces === rule.name);
-  const deniedEverywhere = concerned.some(
-    (rule) => rule.effect.kind === "deny" && asksNothingElse(rule.match) && !isReplaced(rule),
-  );
+  const { intent = verb, shows = [] } = traitsOf(policy.verbs, verb) ?? {};
+  const deniedEverywhere = [...new Set([verb, intent === "other" ? verb : intent, ...shows])]
+    .flatMap((one) => rulesAbout(policy, one, verbKind))
+    .some(
+      (rule) =>
+        rule.effect.kind === "deny" && isOneOf(rule.match, person) && asksNothingElse(rule.match) && !isReplaced(rule),
+    );
   const canWait = verbKind === "change" || tellsOfRules(verb);
   const lets = ({ effect }: Rule) => effect.kind === "allow" || (effect.kind === "approvals" && canWait);
   return (

@@ -4,7 +4,7 @@ import { assurances } from "../core/person.ts";
 import type { Asker, Decision, PersonMatch, Place, Question, Rule } from "../core/policy.ts";
 import { openingWords } from "../core/rule-verbs.ts";
 import { describePlace, type Matched } from "./match.ts";
-import { mayBeNamed, unknownAmong } from "./match-who.ts";
+import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
 
@@ -25,6 +25,11 @@ export function noRule(tried: readonly Tried[], question: Question, place: numbe
   }
   const { name, match } = waiting.rule;
   const { who, beneficiary = who } = question;
+  const weak = [...onlyInSlack(match, who), ...onlyInSlack(match.beneficiary ?? { groups: [] }, beneficiary)];
+  if (weak.length > 0) {
+    const reason = `You may not use ${what}: rule ${name} requires sign-in, so the Slack user group of ${weak.join(" or ")} does not count. An admin can add “members” or “idpGroups” to the group.`;
+    return { kind: "deny", code: "no-rule", rule: "", reason };
+  }
   if (isKnown(match, who) && match.beneficiary !== undefined && beneficiary !== who) {
     const missing = unknownOf(match.beneficiary, beneficiary, other) || " The person who gets the access is not.";
     const reason = `${what} is only for giving access to ${peopleWords(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
@@ -35,6 +40,13 @@ export function noRule(tried: readonly Tried[], question: Question, place: numbe
   const code = unknown !== "" && who.subject ? "groups-too-old" : "not-linked";
   const only = unknown === "" ? "only " : "";
   return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${peopleWords(asked, unknown)}.${unknown}` };
+}
+
+/** The rule's groups that a person is in by Slack's user groups alone, where no sign-in would change that. */
+function onlyInSlack(match: PersonMatch, who: Asker): readonly string[] {
+  const mine = match.groups.filter((group) => who.groups.includes(group));
+  const isWeak = requiresSignIn(match) && mine.every((group) => who.weakGroups?.includes(group) === true);
+  return isWeak && requiresSignIn(who) ? mine : [];
 }
 
 function notAllowed({ groups, agent }: Asker): string {

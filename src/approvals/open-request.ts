@@ -11,7 +11,7 @@ import type { Question, Requirement } from "../core/policy.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Request, Thread, Under } from "../core/request.ts";
 import { audit, relaxedIn } from "./audit-drafts.ts";
-import { votesIn } from "./casting.ts";
+import { votesIn, waysToCast } from "./casting.ts";
 import { demandsOf } from "./demands.ts";
 import type { Effect } from "./events.ts";
 import { hoursWords, nextOpening } from "./hours.ts";
@@ -128,7 +128,12 @@ function unreachable(opening: Opening, requirement: Requirement): Refusal | null
   const gains = access === undefined ? {} : { beneficiary: access.beneficiary };
   const request = { requester: refOf(opening.requester), authors: opening.authors, ...gains };
   const known = opening.people.filter((person) => !isOwn(request, person.human));
-  const eligible = withAnybody(requirement.need, known);
+  // Everybody could cast their vote in any of the ways that the rules ask for.
+  const ways = waysToCast(requirement);
+  const eligible = withAnybody(requirement.need, known).map((voter) => ({
+    ...voter,
+    groups: ways.flatMap(({ as }) => as(voter.groups)),
+  }));
   if (couldEverMeet(requirement.need, eligible)) return null;
   const missing = missingWords(solve(requirement.need, eligible).missing);
   return refuse(

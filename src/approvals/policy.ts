@@ -7,6 +7,7 @@ import { statementVerb } from "../core/statement.ts";
 import { decideForAgent } from "./for-agents.ts";
 import { isInForce } from "./freeze.ts";
 import { withGlass } from "./glass-decision.ts";
+import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";
 import { type Measured, measure } from "./limits.ts";
 import { type Matched, matchQuestion } from "./match.ts";
@@ -15,7 +16,7 @@ import { ciConditions } from "./match-ci.ts";
 import { gateConditions, gateWords, isGate } from "./match-gate.ts";
 import { incidentConditions } from "./match-incident.ts";
 import { noRule, type Tried, unsureWords } from "./no-rule.ts";
-import { stepsAsked, withStep } from "./steps.ts";
+import { stepsAsked, withPart, withStep } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricter } from "./strictest.ts";
 
@@ -71,17 +72,36 @@ function decideOne(policy: Policy, question: Question): Decision {
 }
 
 function decideAsAsked(policy: Policy, question: Question): Decision {
-  if (question.verb !== "breakglass") return decideByRules(policy, question);
+  if (question.verb !== "breakglass") return decideWithImplied(policy, question);
   // The rules say who may use the verb; the section says for which requests.
   const decision = decideByRules(policy, { ...question, places: [], risks: [] });
   return withGlass(policy.breakGlass, question, decision);
 }
 
-function decideByRules(policy: Policy, question: Question): Decision {
+function decideWithImplied(policy: Policy, question: Question): Decision {
+  const whole = decideByRules(policy, withIntent(policy, question));
+  return impliedBy(policy, question).reduce((sum, part) => {
+    if (sum.kind === "deny" || !isRestricted(policy, part)) return sum;
+    const prefix = part.verb === question.verb ? "" : `“${question.verb}” counts as “${part.verb}” here. `;
+    return withPart(sum, decideByRules(policy, part, question), prefix);
+  }, whole);
+}
+
+function isRestricted(policy: Policy, part: Question): boolean {
+  const restricting = policy.rules.filter(({ effect, limits }) => effect.kind !== "allow" || limits !== undefined);
+  return [...restricting, ...policy.freezes].some(({ match }) => concerns(match, part));
+}
+
+/** With `origin`, the question is one that it implies: no rule needs to allow it, and the origin's own replacements hold. */
+function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
   if (isAboutOneself(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
   const freeze = policy.freezes.find((candidate) => freezes(candidate, question));
-  const tried = rulesFor(policy, question.verb).map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
-  const inForce = rulesInForce(tried, Math.max(question.places.length, 1));
+  const all = rulesFor(policy, question.verb)
+    .filter((rule) => rule.replaces !== null || concerns(rule.match, question))
+    .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
+  const tried = all.filter(({ rule }) => concerns(rule.match, question));
+  const replacing = [...all, ...(origin === undefined ? [] : replacementsOf(policy, origin, question))];
+  const inForce = rulesInForce(tried, replacing, Math.max(question.places.length, 1));
   const measured = new Map(tried.map(({ rule }) => [rule, measure(rule, placesOf(rule, inForce, question))]));
   const because = [
     ...policy.freezes.filter((candidate) => candidate === freeze).map(freezeNode),
@@ -97,7 +117,7 @@ function decideByRules(policy: Policy, question: Question): Decision {
       return { kind: "deny", code: "denied-by-policy", rule: rule.name, reason, ...shared };
     }
   }
-  const uncovered = uncoveredPlace(tried, inForce);
+  const uncovered = origin === undefined ? uncoveredPlace(tried, inForce) : -1;
   if (uncovered >= 0) return { ...noRule(tried, question, uncovered), ...shared };
   for (const [rule, { exceeded }] of measured)
     if (exceeded !== null) return { kind: "deny", code: "over-limit", rule: rule.name, reason: exceeded, ...shared };
@@ -105,13 +125,20 @@ function decideByRules(policy: Policy, question: Question): Decision {
     return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...shared };
   const deciding = tried.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
   const requirement = requirementOf(deciding);
-  if (requirement === null && alwaysCountersigned.has(question.verb))
+  if (requirement === null && origin === undefined && alwaysCountersigned.has(question.verb))
     return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
   if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
   const asking = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
   if (tellsOfRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
   if (question.verbKind !== "change") return { ...cannotWait(question, asking), ...shared };
   return { kind: "approvals", rules: asking, requirement, ...shared };
+}
+
+/** So a rule for `drain` can replace one about `delete`, and only by naming it. */
+function replacementsOf(policy: Policy, { verb, args }: Question, part: Question): readonly Tried[] {
+  return rulesFor(policy, verb)
+    .filter(({ replaces }) => replaces !== null)
+    .map((rule) => ({ rule, matched: matchRule(rule, policy, { ...part, verb, args }) }));
 }
 
 /** It shows what a rule would ask for, and nothing that the rule keeps: so what asks for approvals lets it. */
@@ -144,7 +171,7 @@ function neverAlone(verb: string): string {
 /** Whether a freeze stops this question now: changes of clusters only; the bot's own settings, such as halt, have no place. */
 export function freezes(freeze: Freeze, question: Question): boolean {
   if (question.verbKind !== "change" || question.dryRun || question.places.length === 0) return false;
-  if (!isInForce(freeze.window, question.now)) return false;
+  if (!isInForce(freeze.window, question.now) || !concerns(freeze.match, question)) return false;
   const { except } = freeze;
   return bothWays(question).some((asked) => {
     const { places } = matchQuestion(freeze.name, freeze.match, "denies", asked);
@@ -170,10 +197,14 @@ function matchRule(rule: Rule, { rules }: Policy, question: Question): Matched {
  * Per place, the rules that count: they match, and no rule that surely matches and counts there replaces them. In a circle of
  * replacements, which loading refuses, none counts.
  */
-function rulesInForce(tried: readonly Tried[], places: number): readonly ReadonlySet<Rule>[] {
+function rulesInForce(
+  tried: readonly Tried[],
+  replacing: readonly Tried[],
+  places: number,
+): readonly ReadonlySet<Rule>[] {
   return Array.from({ length: places }, (_, place) => {
     const matching = tried.filter(({ matched }) => matched.places.has(place)).map(({ rule }) => rule);
-    const sure = tried.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
+    const sure = replacing.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
     return new Set(matching.filter((rule) => counts(rule, sure, new Set())));
   });
 }

@@ -1,11 +1,10 @@
 // Freezes that people set, as the policy's own: decided by the same code, beside those of the configuration.
 
-import { alsoDecided } from "../core/also-decided.ts";
 import type { SetFreeze } from "../core/freezes.ts";
 import { windowPlaceWords } from "../core/freezes.ts";
 import type { Freeze, Match, Policy, Question } from "../core/policy.ts";
+import { partsOf } from "./implied.ts";
 import { freezes } from "./policy.ts";
-import { stepsAsked } from "./steps.ts";
 
 export function asFreeze({ name, scope, from, until, reason, by, window }: SetFreeze): Freeze {
   const match: Match = {
@@ -29,8 +28,8 @@ export function withFreezes(policy: Policy, set: readonly SetFreeze[]): Policy {
 
 /** The first freeze that stops this question now; a dry run is asked about as if it were meant. */
 export function frozenBy(policy: Policy, question: Question): Freeze | null {
-  const meant = { ...question, dryRun: false };
-  // The steps of a runbook become requests of their own. The fault of a drill does not.
-  const all = [meant, ...(alsoDecided.has(meant.verb) ? stepsAsked(meant) : [])];
+  // The steps of a schedule meet the freezes of their own time.
+  const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
+  const all = partsOf(policy, { ...question, steps, dryRun: false });
   return policy.freezes.find((freeze) => all.some((one) => freezes(freeze, one))) ?? null;
 }

@@ -30,8 +30,13 @@ export function stepsAsked({
 
 /** The same people may approve every step, as they could if the steps were requests of their own. */
 export function withStep(whole: Decision, step: Decision, name: string): Decision {
+  return withPart(whole, step, `Step “${name}”: `);
+}
+
+/** `prefix` stands before the reason of the part's denial. */
+export function withPart(whole: Decision, step: Decision, prefix: string): Decision {
   if (whole.kind === "deny" || step.kind === "allow") return whole;
-  if (step.kind === "deny") return { ...step, reason: `Step “${name}”: ${step.reason}` };
+  if (step.kind === "deny") return { ...step, reason: `${prefix}${step.reason}` };
   if (whole.kind === "allow") return step;
   const others = step.rules.filter((rule) => !whole.rules.includes(rule));
   if (others.length === 0 && covers(whole.requirement, step.requirement)) return whole;

@@ -23,7 +23,7 @@ export function placesOfChange(change: Seen, environment: string): readonly Plac
   return [...labelSets(change).map((labels) => ({ ...known, labels })), ...deployed];
 }
 
-function placeOf(object: ObjectRef): Omit<Place, "labels" | "environment"> {
+export function placeOf(object: ObjectRef): Omit<Place, "labels" | "environment"> {
   const kind = object.kind.group === "" ? object.kind.singular : `${object.kind.singular}.${object.kind.group}`;
   return { cluster: object.cluster, namespace: object.namespace, kind, name: object.name };
 }

@@ -8,6 +8,8 @@ import { isReplaced } from "../core/verb-words.ts";
 
 export const help = defineRead({
   name: "help",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show commands",
   examples: ["help", "help rollback", "help set image"],
   params: { verb: optionalRest({ usage: "COMMAND", summary: "one command, or a topic" }) },

@@ -2,6 +2,7 @@
 
 import type { AnyAction } from "../core/action.ts";
 import { approvalService } from "../core/statement.ts";
+import type { TraitsByVerb } from "../core/verb-traits.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";
 import { accessReviewVerbs } from "./access-reviews/index.ts";
@@ -76,11 +77,20 @@ export const verbs: ReadonlyMap<string, AnyAction> = new Map(all.map((action) =>
 export const ruledVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statement.name, statement]]);
 const ruled = [...ruledVerbs.values()];
 
+/** As plain data: a configuration holds it. */
+export const verbTraits: TraitsByVerb = Object.fromEntries(
+  ruled.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
+    name,
+    { intent, alsoDecidedAs, usableBy, stops, shows, showsKinds },
+  ]),
+);
+
 /** The names of all verbs, and of those that ask for a change: what a policy is checked against. */
 export const verbNames = {
   verbs: ruled.map(({ name }) => name),
   systems: [...new Set(systems.map(({ name }) => name)), approvalService],
   sections,
+  traits: verbTraits,
   changing: ruled.filter(({ kind }) => kind === "change").map(({ name }) => name),
   params: Object.fromEntries(
     ruled.map(({ name, params }) => [

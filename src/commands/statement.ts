@@ -11,6 +11,9 @@ export const keyName = (caller: string, key: string): string => `${callerKey(cal
 
 const verb = defineChange({
   name: statementVerb,
+  intent: "other",
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "Sign that people approved a caller's action",
   examples: [],

@@ -4,6 +4,7 @@ import type { Config, PolicyCheck, PolicyFacts } from "../core/config.ts";
 import { at, type Json, type JsonObject, mapAt } from "../core/json.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { Section } from "../core/settings.ts";
+import type { TraitsByVerb } from "../core/verb-traits.ts";
 import { checkShape } from "./checked.ts";
 import { completed, withCountersigned } from "./countersigned.ts";
 import { problemsBetween } from "./cross-checks.ts";
@@ -24,6 +25,8 @@ import { pathIn, problemsIn, withNewNames } from "./written.ts";
 type Words = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;
 
 export interface LoadContext extends Words {
+  /** Absent: no verb is known, so agents may use none. */
+  readonly traits?: TraitsByVerb;
   /** The check of the policy's meaning, from approvals. */
   readonly check: PolicyCheck;
   /** Why the bot can't type a command by itself, or null; absent: commands of reports are not checked. */
@@ -89,9 +92,10 @@ interface Found {
 
 function found(
   file: JsonObject,
-  { check, whyNoReport, whyNoItem, stepCommand, whyAmbiguous, sections, ...words }: LoadContext,
+  { check, whyNoReport, whyNoItem, stepCommand, whyAmbiguous, sections, traits = {}, ...words }: LoadContext,
 ): Found {
-  const config = configOf(file, sections);
+  const read = configOf(file, sections);
+  const config = { ...read, policy: { ...read.policy, verbs: traits } };
   const ofPolicy = check(policyFacts(config, words));
   const ofMeaning = (isWarning: boolean) =>
     ofPolicy.filter((one) => (one.isWarning === true) === isWarning).map((one) => suggested(one));

@@ -10,6 +10,7 @@ import type { Ports } from "./ports/index.ts";
 import type { ChatMessage } from "./ports/rooms.ts";
 import type { Form } from "./ports/surface.ts";
 import type { Refusal } from "./refusal.ts";
+import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-traits.ts";
 
 export type PortName = keyof Ports;
 
@@ -79,7 +80,7 @@ export interface Asking {
   readonly stepOf?: "schedule" | "runbook";
 }
 
-export interface ReadAction<P extends Params, N extends PortName, F> extends Described<P, N> {
+export interface ReadAction<P extends Params, N extends PortName, F> extends Described<P, N>, ReadTraits {
   readonly kind: "read";
   /** Reads the world, changes nothing. */
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<F | Refusal>;
@@ -99,7 +100,7 @@ export interface ReadAction<P extends Params, N extends PortName, F> extends Des
   readonly settle?: (typed: Typed, said: Said) => Typed | Refusal;
 }
 
-export interface ChangeAction<P extends Params, N extends PortName, F> extends Described<P, N> {
+export interface ChangeAction<P extends Params, N extends PortName, F> extends Described<P, N>, ChangeTraits {
   readonly kind: "change";
   /** Version of what the verb means; part of the digest. */
   readonly schema: number;
@@ -137,7 +138,7 @@ export interface Said {
 }
 
 /** A verb about the bot's own requests, which needs no plan: it is recorded and done at once. */
-export interface OwnAction<P extends Params, N extends PortName> extends Described<P, N> {
+export interface OwnAction<P extends Params, N extends PortName> extends Described<P, N>, OwnTraits {
   readonly kind: "own";
   /** It gives somebody a right: a button alone does not do it, since its value can be anybody's who holds the bot's token. */
   readonly typedOnly?: true;
@@ -165,7 +166,7 @@ export type OwnForm = Omit<Form, "verb">;
  * An action of any parameters, ports and facts, as registries hold them. The members are methods here so that each
  * action is assignable; only `dispatch` calls them, always with what the action's own params and needs say.
  */
-export interface AnyAction {
+export interface AnyAction extends VerbTraits {
   readonly kind: "read" | "change" | "own";
   /** The outside system that it is of; absent for the bot's own verbs. */
   readonly system?: string;
@@ -196,8 +197,9 @@ export interface AnyAction {
 
 export function defineRead<P extends Params, N extends PortName, F>(
   action: Omit<ReadAction<P, N, F>, "kind">,
-): ReadAction<P, N, F> {
-  return { kind: "read", ...action };
+): ReadAction<P, N, F> & VerbTraits {
+  const [showsKinds = []] = Object.values(action.params).flatMap(({ target }) => (target ? [target.kinds] : []));
+  return { kind: "read", stops: false, showsKinds, ...action };
 }
 
 export function defineChange<P extends Params, N extends PortName, F>(
@@ -208,6 +210,6 @@ export function defineChange<P extends Params, N extends PortName, F>(
 
 export function defineOwn<P extends Params, N extends PortName>(
   action: Omit<OwnAction<P, N>, "kind">,
-): OwnAction<P, N> {
-  return { kind: "own", ...action };
+): OwnAction<P, N> & VerbTraits {
+  return { kind: "own", usableBy: [], ...action };
 }

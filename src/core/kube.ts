@@ -128,3 +128,10 @@ export function exactName(object: Locator): string {
   const place = object.namespace === null ? "" : `${object.namespace}/`;
   return `${object.cluster}:${place}${resourceName(object)}/${object.name}`;
 }
+
+/** `cronjobs.batch` → `cronjob.batch`, as rules name kinds. For resources that the source names: a cluster knows its own. */
+export function singularOf(resource: string): string {
+  const [plural = "", ...group] = resource.split(".");
+  const singular = plural.replace(/ies$/, "y").replace(/(?<=ss)es$|s$/, "");
+  return [singular, ...group.filter((part) => part !== "")].join(".");
+}

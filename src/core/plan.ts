@@ -205,7 +205,7 @@ export interface Draft {
   readonly access?: PlannedAccess;
   /** The policy is asked about this command in place of the typed one: what an extension needs is what granting needs. */
   readonly decidedAs?: Invocation;
-  /** The policy is asked about this command too, so the plan is never easier than it. */
+  /** A rule must allow this command too. It gives the arguments for the verb's `alsoDecidedAs`, or adds to it. */
   readonly alsoDecidedAs?: Invocation | readonly Invocation[];
   /** The bot undoes the change by itself. */
   readonly end?: PlannedEnd;
@@ -224,6 +224,15 @@ export interface Observation {
   readonly resourceVersion: string;
 }
 
+/** An object that a command names and does not change, such as the CronJob of a new Job. */
+export interface TypedObject {
+  readonly object: ObjectRef;
+  /** null where it could not be read. */
+  readonly labels: Readonly<Record<string, string>> | null;
+  /** `NAME=IMAGE` */
+  readonly images: readonly string[];
+}
+
 /** A draft whose changes were dry-run. */
 export interface Plan extends Omit<Draft, "changes"> {
   readonly verb: string;
@@ -233,6 +242,13 @@ export interface Plan extends Omit<Draft, "changes"> {
   readonly digest: Digest;
   /** What was typed, where the bot chose another verb for it. Its rules hold too. */
   readonly typedAs?: StepQuestion;
+  /** Rules about them restrict the plan. They are outside the digest. */
+  readonly typedObjects?: readonly TypedObject[];
   /** What it was made of may hold secret values: such plans are stored encrypted and erased after their end. */
   readonly sensitive: boolean;
+}
+
+/** A plan that was made again does not know what was typed. */
+export function asTyped({ typedAs }: Pick<Plan, "typedAs">, again: Plan): Plan {
+  return typedAs === undefined ? again : { ...again, typedAs };
 }

@@ -11,6 +11,7 @@ import type { Assurance, Person } from "./person.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { GateCondition, GateResult } from "./quality.ts";
 import type { RiskKind } from "./risk.ts";
+import type { TraitsByVerb } from "./verb-traits.ts";
 
 export type { Calendar, WeeklyWindow };
 
@@ -40,6 +41,14 @@ export interface Question {
   readonly waiting?: string;
   /** Of a runbook or a schedule: each is decided too, and the strictest counts. */
   readonly steps?: readonly StepQuestion[];
+  /** What the plan does under the names of other verbs, or to objects that were typed. Only what restricts these counts. */
+  readonly implied?: readonly Implied[];
+  /** The verb that was typed, also where the bot chose another for it. Absent: `verb`, asked for a part of another answer. */
+  readonly typed?: string;
+  /** Set by `approvals`: rules that restrict this verb match too. */
+  readonly intent?: string;
+  /** Set by `approvals` on an implied question: the verb that implies it. */
+  readonly impliedBy?: string;
   /** Absent where nobody has looked: rules about incidents then restrict, and permit nothing. */
   readonly incidents?: IncidentFacts;
   readonly commit?: Commit;
@@ -49,8 +58,18 @@ export interface Question {
   readonly gates?: Readonly<Record<string, GateResult>>;
 }
 
+/** Whoever may `diff` the places of a question may see its plan. */
+export function asDiff(question: Question): Question {
+  return { ...question, verb: "diff", typed: "diff", verbKind: "read", args: {}, risks: [], implied: [] };
+}
+
+export type Implied = Pick<Question, "verb" | "args" | "places">;
+
 export interface StepQuestion
-  extends Pick<Question, "verb" | "verbKind" | "args" | "places" | "risks" | "newRisks" | "cataloguedRisks"> {
+  extends Pick<
+    Question,
+    "implied" | "typed" | "verb" | "verbKind" | "args" | "places" | "risks" | "newRisks" | "cataloguedRisks"
+  > {
   /** Its name. */
   readonly step: string;
   /** Of a schedule: when it first comes. Freezes are looked at only then. */
@@ -278,6 +297,8 @@ export interface GroupConfig {
 /** The policy as loaded; only `approvals` reads its insides. */
 export interface Policy {
   readonly digest: Digest;
+  /** What the bot's verbs say of themselves. It is outside the digest. */
+  readonly verbs: TraitsByVerb;
   readonly rules: readonly Rule[];
   readonly freezes: readonly Freeze[];
   /** Who is in the groups is part of the policy: changing it changes who may. */

@@ -4,7 +4,7 @@ import { decidePolicy } from "../approvals/policy.ts";
 import { frozenBy } from "../approvals/set-freezes.ts";
 import { newRequestId } from "../core/ids.ts";
 import { changesOnlySettings, type Plan, settingChanges } from "../core/plan.ts";
-import type { Decision, Freeze, Policy, Question } from "../core/policy.ts";
+import { asDiff, type Decision, type Freeze, type Policy, type Question } from "../core/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { append } from "./append.ts";
@@ -142,7 +142,7 @@ function notForAgents(verb: string): Refusal {
 
 /** What somebody may not do they are shown by a dry run only where they may look: it shows what `diff` would. */
 function mayLook(policy: Policy, question: Question): boolean {
-  return decidePolicy(policy, { ...question, verb: "diff", verbKind: "read", args: {}, risks: [] }).kind === "allow";
+  return decidePolicy(policy, asDiff(question)).kind === "allow";
 }
 
 async function dryRun(

@@ -26,7 +26,7 @@ import type { PlaceContext } from "./parse/resolve.ts";
 import { respelled } from "./parse/respell.ts";
 import { only } from "./plan/prepare.ts";
 import { questionOfOwn } from "./plan/question.ts";
-import { hiddenIn, stoppingVerbs, withoutDetails } from "./privacy/commands.ts";
+import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/words.ts";
 import type { PersonRate } from "./rate.ts";
 import { deniedCommand, readAs } from "./read.ts";
@@ -107,7 +107,8 @@ export async function replyAs(
   const asking = await askingOf(deps, input, { parsed, person, channel });
   if (isRefusal(asking)) return recordedRefusal(handling, parsed, where, asking);
   const hidden = await hiddenIn(deps, parsed, asking);
-  if (hidden !== null && !stoppingVerbs.includes(parsed.action.name))
+  // Privacy takes from nobody the right to stop something. A change would name it on a card.
+  if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
     return recordedRefusal(handling, parsed, where, privateRefusal(hidden));
   const context = await placeContext(deps, origin, {
     channelName: channel.name,

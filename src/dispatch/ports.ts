@@ -23,6 +23,8 @@ import { canariesPort } from "./canary/port.ts";
 import { checksPort } from "./checks/port.ts";
 import { decideAgain } from "./decide/decide-again.ts";
 import { decideNow } from "./decide/decide-now.ts";
+import { readableClusters } from "./decide/readable-clusters.ts";
+import { readableIncidents } from "./decide/readable-incidents.ts";
 import { readableSystems } from "./decide/readable-systems.ts";
 import { couldCountersign, waitingOf } from "./decide/standings.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
@@ -37,6 +39,7 @@ import { incidentReportsPort } from "./incident-reports/port.ts";
 import { incidentsPort } from "./incidents/port.ts";
 import { entryOf } from "./parse/usage.ts";
 import { wondered } from "./plan/wondered.ts";
+import { plannedQuestion } from "./planned-question.ts";
 import { proceduresPort } from "./procedures/port.ts";
 import { stopRun } from "./procedures/steer.ts";
 import { datasetsPort } from "./quality/port.ts";
@@ -45,7 +48,7 @@ import { asHalted, haltNow } from "./request/on-hold.ts";
 import { transition } from "./request/transition.ts";
 
 /** What a verb is handed that this person asks for: the clusters are the person's, so no verb could act as anybody else. */
-export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name">) => Ports;
+export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" | "shows">) => Ports;
 
 export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Handling): PortsFor {
   const { clock, manifests, people, onCall, audit, identity, policyFile, health, systems } = deps;
@@ -63,7 +66,7 @@ export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Hand
     policyFile,
     catalogue,
     prices: (cluster: string) => deps.config.prices.find((one) => one.cluster === cluster) ?? null,
-    policy: policyView(deps),
+    policy: policyView({ deps, portsFor: (person, action) => portsFor(person, action) }),
     requests: requestsPort(deps, watchers),
     drills: drillsPort(deps),
     freezes: freezesPort(deps),
@@ -74,25 +77,37 @@ export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Hand
     breakGlass: breakGlassPort(deps),
     procedures: proceduresPort({ deps, portsFor: (person, action) => portsFor(person, action) }),
   };
-  const portsFor: PortsFor = (person, { kind, name }) => {
+  const portsFor: PortsFor = (person, { kind, name, shows = [] }) => {
     const role = kind === "change" ? roleOf(name) : null;
+    const clusters = deps.clusters.as({ kind: "person", person, role });
+    const readable = readableIncidents(deps, shared, person);
     return {
       ...shared,
+      // The other verbs change an incident, and store what they found.
+      ...(kind === "read" ? readable : { incidentReports: readable.incidentReports }),
       canaries: canariesPort(deps, person),
       checks: checksPort(deps, person),
       datasets: datasetsPort(deps, person),
       systems: readableSystems(deps, person, { kind, name }),
       grants: grantsPort(deps, () => ({ deps, portsFor, watchers })),
-      clusters: deps.clusters.as({ kind: "person", person, role }),
+      clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };
   };
   return portsFor;
 }
 
-function policyView(deps: Deps): PolicyView {
+function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
+  const { deps } = planner;
   return {
-    suppose: async (command, person, asking) =>
-      withIncidents(deps, await wondered(deps, command, person), asking && typedIn(asking, command.verb)),
+    async suppose(command, person, asking) {
+      const planned = asking === undefined ? null : await plannedQuestion(planner, command, { ...asking, person });
+      const question = planned ?? (await wondered(deps, command, person));
+      if (isRefusal(question)) return question;
+      if (asking !== undefined) return withIncidents(deps, question, typedIn(asking, command.verb));
+      // Another verb asks, for a part of its own answer.
+      const { typed: _, ...part } = question;
+      return withIncidents(deps, part);
+    },
     decide: (question) => decideNow(deps, question),
     explain: (decision) => explain(decision),
     opens(question) {

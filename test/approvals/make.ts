@@ -3,6 +3,7 @@
 import { type Standing, standingOf } from "../../src/approvals/events.ts";
 import type { Stepped } from "../../src/approvals/life.ts";
 import { type Opening, openRequest } from "../../src/approvals/open-request.ts";
+import { verbTraits } from "../../src/commands/index.ts";
 import { digestOf } from "../../src/core/digest.ts";
 import { asClusterName, asGroupName, asHumanId, type Nonce, type RequestId } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
@@ -135,7 +136,7 @@ export function makeMatch(match: Partial<Match> = {}): Match {
 
 export function makePolicy(rules: readonly Rule[], freezes: Policy["freezes"] = []): Policy {
   const defaults = { expiresInMs: 120 * minute, startWithinMs: 15 * minute, denyThreshold: 1 };
-  return { digest: policyDigest, rules, freezes, groups: [], defaults };
+  return { digest: policyDigest, verbs: verbTraits, rules, freezes, groups: [], defaults };
 }
 
 export function makePlace(place: Partial<Place> = {}): Place {

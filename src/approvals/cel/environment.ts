@@ -16,6 +16,7 @@ export function valuesOf(question: Question): Values {
   const { who, places } = question;
   const values: Values = {
     verb: question.verb,
+    typed: question.typed ?? question.verb,
     action: question.verbKind,
     args: mapOf(question.args),
     who: whoValue(who),

@@ -75,6 +75,7 @@ export const declared: Readonly<Record<string, CelType>> = Object.assign(
   Object.create(null) as Record<string, CelType>,
   {
     verb: one("verb"),
+    typed: one("verb"),
     action: one("action"),
     args: map,
     who: fields({ ...person, agent: bool, client: text }),

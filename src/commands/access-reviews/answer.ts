@@ -10,6 +10,7 @@ import { reasonIn } from "../parts/reason.ts";
 const answering = (choice: KeepOrRevoke, summary: string) =>
   defineOwn({
     name: `access review ${choice}`,
+    stops: false,
     summary,
     examples: [`access review ${choice} ar-4a7c21-3 because the team lead says so`],
     params: {

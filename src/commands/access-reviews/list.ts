@@ -11,6 +11,8 @@ const pages = { usage: "N", summary: "which page", min: 1, max: 100 };
 
 export const listAccessReview = defineRead({
   name: "access review",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List the access that waits for your review",
   examples: ["access review", "access review --page 2"],
   params: { page: flagOf(pages, wholeNumber(pages)) },

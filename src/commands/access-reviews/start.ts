@@ -17,6 +17,9 @@ const wrong = (says: string): Refusal => refuse("bad-argument", says, `Example: 
 
 export const startAccessReview = defineChange({
   name: "access review start",
+  intent: "other",
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "Ask a group to review who has access",
   examples: [example, "access review start security --unanswered revoke because of the quarterly audit"],

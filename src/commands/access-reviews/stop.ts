@@ -5,6 +5,7 @@ import { notice } from "../../incidents/words.ts";
 
 export const stopAccessReview = defineOwn({
   name: "access review stop",
+  stops: true,
   summary: "End the access review early",
   examples: ["access review stop"],
   params: {},

@@ -4,9 +4,9 @@ import { defineRead } from "../../core/action.ts";
 import { sentence } from "../../core/command-text.ts";
 import { message, type Part, type Text } from "../../core/message.ts";
 import { nearest } from "../../core/nearest.ts";
-import { flag, said, scope, word } from "../../core/params.ts";
-import type { Decision } from "../../core/policy.ts";
-import type { Catalogue, Standing, VerbEntry } from "../../core/ports/requests.ts";
+import { flag, said, scope, type Target, word } from "../../core/params.ts";
+import { asDiff, type Decision, type Question } from "../../core/policy.ts";
+import type { Catalogue, PolicyView, Standing, VerbEntry } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { eligibleParts } from "../render/request.ts";
 import { furtherArgs, furtherParams, isPersonFirst } from "./parts/further-words.ts";
@@ -23,6 +23,8 @@ interface Facts {
 
 export const canI = defineRead({
   name: "can-i",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Check whether you may do something, and who must approve it",
   examples: [
     "can-i rollback checkout",
@@ -63,7 +65,10 @@ export const canI = defineRead({
     const concerned = { asker: asking.person, gains: question.beneficiary?.userId ?? null };
     const eligible =
       decision.kind === "approvals" ? await policy.couldCountersign(decision.requirement, concerned) : [];
-    return { verb: verb.name, decision, lines: policy.explain(decision), opens: policy.opens(question), eligible };
+    const tree = policy.explain(decision);
+    const lines =
+      decision.kind !== "deny" || (await maySeePlaces(policy, question, args.target)) ? tree : tree.slice(0, 1);
+    return { verb: verb.name, decision, lines, opens: policy.opens(question), eligible };
   },
   answer: ({ verb, decision, lines, opens, eligible }) => {
     const parts: Part[] = [
@@ -79,6 +84,13 @@ export const canI = defineRead({
     return message(`can-i ${verb}`, parts);
   },
 });
+
+/** The reasons name each object of the plan. Whoever is denied sees the others only where they may `diff`. */
+async function maySeePlaces(policy: PolicyView, question: Question, target: Target): Promise<boolean> {
+  if (target.kind !== "object" || question.places.every(({ name }) => name === target.object.name)) return true;
+  const decision = await policy.decide(asDiff(question));
+  return !isRefusal(decision) && decision.kind === "allow";
+}
 
 function says(decision: Decision, verb: string): Text {
   switch (decision.kind) {

@@ -7,6 +7,7 @@ import { grantWords, readGrantId } from "./parts/find-grant.ts";
 
 export const done = defineOwn({
   name: "done",
+  stops: false,
   summary: "End access that you no longer need",
   examples: ["done r-4k7m2qx"],
   params: { grant: wordOf(grantWords, readGrantId) },

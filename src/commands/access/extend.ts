@@ -38,6 +38,9 @@ interface Facts {
 
 export const extend = defineChange({
   name: "extend",
+  intent: "grant",
+  usableBy: ["agents"],
+  stops: false,
   schema: 1,
   access: patchGrants,
   summary: "Request more time for active access",

@@ -7,6 +7,7 @@ import { grantWords, readGrantId } from "./parts/find-grant.ts";
 
 export const fetchKubeconfig = defineOwn({
   name: "fetch",
+  stops: false,
   summary: "Get the kubeconfig of your temporary access (shown once)",
   examples: ["kubeconfig r-4k7m2qx"],
   params: { grant: wordOf(grantWords, readGrantId) },

@@ -23,6 +23,9 @@ const asWords = { usage: "CREDENTIAL", summary: "binding (the person's own crede
 
 export const grant = defineChange({
   name: "grant",
+  intent: "grant",
+  usableBy: ["agents"],
+  stops: false,
   schema: 1,
   access: createGrants,
   summary: "Grant temporary access",

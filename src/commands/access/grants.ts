@@ -11,6 +11,8 @@ const most = 100;
 
 export const grants = defineRead({
   name: "grants",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List temporary access: who has what, until when",
   examples: ["grants", "grants me", "grants @U0BEN0001"],
   params: { person: optionalWordOf({ usage: "PERSON", summary: "@somebody, or me" }, readPerson) },

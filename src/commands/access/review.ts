@@ -8,6 +8,7 @@ import { reasonIn } from "../parts/reason.ts";
 
 export const review = defineOwn({
   name: "review",
+  stops: false,
   summary: "Review a use of break-glass",
   examples: [
     "review r-4k7m2qx ok because the rollback was right and nobody answered",

@@ -7,6 +7,8 @@ const most = 20;
 
 export const reviews = defineRead({
   name: "reviews",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List uses of break-glass and their reviews",
   examples: ["reviews"],
   params: {},

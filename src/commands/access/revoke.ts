@@ -8,6 +8,7 @@ import { grantWords, readGrantId } from "./parts/find-grant.ts";
 
 export const revoke = defineOwn({
   name: "revoke",
+  stops: true,
   summary: "End temporary access now, yours or somebody's",
   examples: ["revoke r-4k7m2qx", "revoke r-4k7m2qx because the incident is over"],
   params: {

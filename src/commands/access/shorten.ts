@@ -10,6 +10,7 @@ const lengthWords = { usage: "DURATION", summary: "the new length: 30m" };
 
 export const shorten = defineOwn({
   name: "shorten",
+  stops: false,
   summary: "Shorten a requested grant before approving it",
   examples: ["shorten r-4k7m2qx to 30m"],
   params: {

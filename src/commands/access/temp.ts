@@ -6,6 +6,8 @@ import { code, message, type Piece, person, type Span, time } from "../../core/m
 
 export const temp = defineRead({
   name: "temp",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List everything temporary: access, freezes, delegations",
   examples: ["temporary"],
   params: {},

@@ -18,6 +18,9 @@ const createAndFollow = ["create", "get", "list", "watch"];
 
 export const backup = defineChange({
   name: "backup",
+  intent: "run",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [
     { group: "batch", resource: "jobs", verbs: ["create"] },

@@ -20,6 +20,8 @@ const tools = [
 
 export const backups = defineRead({
   name: "backups",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show the last good backup of each system",
   examples: ["backups", "backups data", "backups warehouse-backup"],
   params: {

@@ -14,6 +14,8 @@ const pages = { usage: "N", summary: "which page of --show", min: 1, max: 100_00
 
 export const checks = defineRead({
   name: "checks",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Run routine checks and show what is new",
   examples: [
     "checks",

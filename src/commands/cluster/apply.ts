@@ -43,6 +43,9 @@ function readConflicts(text: string): ConflictWay | Refusal {
 
 export const apply = defineChange({
   name: "apply",
+  intent: "apply",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ listed: true, verbs: ["patch", "create"] }],
   summary: "Apply YAML manifests, with a diff first",

@@ -23,6 +23,8 @@ export interface Facts {
 
 export const changes = defineRead({
   name: "changes",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: ["history"],
   summary: "Show what changed recently",
   examples: ["changes checkout", "changes shop --since 6h", "changes production:", "changes node/node-1"],
   params: {

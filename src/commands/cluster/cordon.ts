@@ -16,6 +16,9 @@ interface Facts {
 
 export const cordon = defineChange({
   name: "cordon",
+  intent: "cordon",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ group: "", resource: "nodes", verbs: ["patch"], in: "cluster" }],
   summary: "Keep new pods off a node",

@@ -14,6 +14,9 @@ const deletionWithinMs = 10 * 60_000;
 
 export const deleteObject = defineChange({
   name: "delete",
+  intent: "delete",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   // The patch is what recovery bumps the version with.
   access: [{ listed: true, verbs: ["delete", "patch"] }],

@@ -23,6 +23,8 @@ interface Facts {
 
 export const describe = defineRead({
   name: "describe",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Show one object, with its events",
   examples: ["describe checkout", "describe node/node-1", "describe production:shop/svc/checkout --yaml"],
   params: {

@@ -33,6 +33,8 @@ export interface Seen {
 
 export const diagnose = defineRead({
   name: "diagnose",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: ["status"],
   summary: "Find out what is wrong, and since when",
   examples: ["diagnose checkout", "diagnose shop", "diagnose production:", "diagnose checkout --why"],
   params: {

@@ -29,6 +29,8 @@ interface ObjectDiff {
 
 export const diff = defineRead({
   name: "diff",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Show what a manifest would change",
   examples: ["diff", "diff --cluster staging"],
   params: {

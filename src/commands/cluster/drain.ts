@@ -23,6 +23,9 @@ const goneWithinMs = 10 * 60_000;
 
 export const drain = defineChange({
   name: "drain",
+  intent: "cordon",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [
     { group: "", resource: "nodes", verbs: ["patch"], in: "cluster" },

@@ -17,6 +17,8 @@ interface Facts {
 
 export const events = defineRead({
   name: "events",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Show recent Kubernetes events",
   examples: ["events checkout", "events shop --warnings", "events production: --since 15m"],
   params: {

@@ -25,6 +25,8 @@ interface Facts {
 
 export const get = defineRead({
   name: "get",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "List objects of a kind",
   examples: [
     "get pods -n shop",

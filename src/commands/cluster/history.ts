@@ -13,6 +13,8 @@ import { workloads } from "./parts/workloads.ts";
 
 export const history = defineRead({
   name: "history",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "List revisions to roll back to",
   examples: ["history checkout", "history shop/sts/cart"],
   params: { target: target({ kinds: workloads, scope: "object", summary: "the workload" }) },

@@ -18,6 +18,8 @@ interface Facts extends LiveLog {
 
 export const logs = defineRead({
   name: "logs",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Show a container's log",
   examples: ["logs checkout", "logs checkout --since 15m --grep timeout", "logs pod/cart-0 -n shop --previous -c app"],
   params: {

@@ -16,6 +16,9 @@ import { pausable } from "./parts/workloads.ts";
 
 export const pause = defineChange({
   name: "pause",
+  intent: "pause",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: [...patchDeployments, patchRollouts],
   summary: "Pause a rollout",

@@ -19,6 +19,9 @@ const annotation = "kubectl.kubernetes.io/restartedAt";
 
 export const restart = defineChange({
   name: "restart",
+  intent: "restart",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [...patchWorkloads, patchRollouts],
   summary: "Restart a workload's pods, a few at a time",

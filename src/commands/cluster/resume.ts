@@ -17,6 +17,9 @@ import { pausable } from "./parts/workloads.ts";
 
 export const resume = defineChange({
   name: "resume",
+  intent: "resume",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [...patchDeployments, patchRollouts],
   summary: "Resume a paused rollout",

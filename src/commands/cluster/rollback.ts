@@ -39,6 +39,9 @@ interface Facts {
 
 export const rollback = defineChange({
   name: "rollback",
+  intent: "rollback",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: patchWorkloads,
   summary: "Roll back to an earlier revision",

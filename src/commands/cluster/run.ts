@@ -8,6 +8,9 @@ import { whyHeld } from "../quality/parts/holds.ts";
 
 export const run = defineChange({
   name: "run",
+  intent: "run",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ group: "batch", resource: "jobs", verbs: ["create"] }],
   summary: "Start a CronJob's job now (for runbooks see run runbook)",

@@ -23,6 +23,9 @@ interface Facts {
 
 export const scale = defineChange({
   name: "scale",
+  intent: "scale",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchScales,
   summary: "Set the number of replicas",

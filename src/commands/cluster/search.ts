@@ -27,6 +27,9 @@ const level = { usage: "LEVEL", summary: "error, warn or info: this level and wo
 
 export const search = defineRead({
   name: "search",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
+  intent: "logs",
   summary: "Search pods' logs, in the namespace or workload that the last word names (in quotes it is text)",
   examples: ["search timeout checkout", "search checkout --level error", 'search "connection to checkout" -n shop'],
   params: {

@@ -19,6 +19,9 @@ interface Container {
 
 export const setImage = defineChange({
   name: "set image",
+  intent: "set image",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchWorkloads,
   summary: "Change container images",

@@ -32,6 +32,8 @@ interface Seen {
 
 export const status = defineRead({
   name: "status",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Show the health of workloads and pods",
   examples: ["status", "status production:", "status shop", "status checkout"],
   params: {

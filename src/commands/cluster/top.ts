@@ -11,6 +11,8 @@ const what = { usage: "pods|nodes", summary: "what to show" };
 
 export const top = defineRead({
   name: "top",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show CPU and memory use",
   examples: ["top pods -n shop", "top pods -A", "top nodes --cluster production"],
   params: {

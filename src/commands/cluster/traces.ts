@@ -20,6 +20,8 @@ const rowsMost = 5;
 
 export const traces = defineRead({
   name: "traces",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["logs"],
   summary: "Show a service's failed traces, then its slowest ones",
   examples: ["traces checkout", 'traces checkout --since 6h --operation "POST /orders"', "traces checkout -n shop"],
   params: {

@@ -9,6 +9,9 @@ import { readLive } from "../parts/live.ts";
 
 export const uncordon = defineChange({
   name: "uncordon",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ group: "", resource: "nodes", verbs: ["patch"], in: "cluster" }],
   summary: "Allow new pods on a node again",

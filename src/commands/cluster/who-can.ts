@@ -25,6 +25,9 @@ interface Named {
 
 export const whoCan = defineRead({
   name: "who-can",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
+  showsKinds: ["rolebindings.rbac.authorization.k8s.io", "clusterrolebindings.rbac.authorization.k8s.io"],
   summary: "List who may do something in a cluster, by its RBAC",
   examples: ["who-can delete pods -n shop", "who-can create pods/exec -n shop", "who-can patch nodes"],
   params: {

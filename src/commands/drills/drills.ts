@@ -10,6 +10,8 @@ const shownMost = 10;
 
 export const listDrills = defineRead({
   name: "drills",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List drills with their times",
   examples: ["drills"],
   params: {},

@@ -32,6 +32,10 @@ function readFault(text: string): (typeof faults)[number] | Refusal {
 
 export const startDrill = defineChange({
   name: drillVerb,
+  intent: "scale",
+  alsoDecidedAs: ["scale"],
+  usableBy: ["agents"],
+  stops: false,
   schema: 1,
   // The undo reads the workload, also when the requester has lost their own rights.
   access: patchScales.map((rule) => ({ ...rule, verbs: [...rule.verbs, "get"] })),

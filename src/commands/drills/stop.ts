@@ -4,6 +4,7 @@ import { confirmed, incidentParam } from "../incidents/parts/params.ts";
 
 export const stopDrill = defineOwn({
   name: "drill stop",
+  stops: true,
   summary: "End a drill and undo its fault",
   examples: ["drill stop", "drill stop inc-12"],
   params: { incident: incidentParam },

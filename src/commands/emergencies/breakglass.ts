@@ -12,6 +12,7 @@ const carried = 500;
 
 export const breakglass = defineOwn({
   name: "breakglass",
+  stops: false,
   summary: "Run a waiting request without its missing approvals",
   examples: ["breakglass r-4k7m2qx because checkout is down and nobody of payments answers"],
   params: {

@@ -23,6 +23,9 @@ const word = /^[a-z][a-z0-9-]{1,30}$/;
 
 export const freeze = defineChange({
   name: "freeze",
+  intent: "freeze",
+  usableBy: ["runbooks", "schedules"],
+  stops: true,
   schema: 1,
   summary: "Block changes to an environment, cluster or namespace",
   examples: [

@@ -8,6 +8,8 @@ import { momentText } from "../../core/zone.ts";
 
 export const freezes = defineRead({
   name: "freezes",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List freezes: what is blocked, until when",
   examples: ["freezes", "freezes checkout", "freezes production:shop/"],
   params: {

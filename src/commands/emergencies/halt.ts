@@ -21,6 +21,9 @@ const ofAgents = {
 
 export const halt = defineChange({
   name: "halt",
+  intent: "other",
+  usableBy: [],
+  stops: true,
   schema: 1,
   summary: "Stop all changes by the bot at once, or only agents",
   examples: ["halt because the deploy bot is looping", "halt agents because one of them is looping"],

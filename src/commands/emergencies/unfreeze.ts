@@ -17,6 +17,9 @@ interface Facts {
 
 export const unfreeze = defineChange({
   name: "unfreeze",
+  intent: "unfreeze",
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "End a freeze early",
   examples: ["unfreeze fz-4k7m because the migration is done"],

@@ -23,6 +23,9 @@ const ofAgents = {
 
 export const unhalt = defineChange({
   name: "unhalt",
+  intent: "other",
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "Allow changes or agents again after a halt",
   examples: ["unhalt because the loop is fixed", "unhalt agents because the loop is fixed"],

@@ -17,6 +17,8 @@ type Facts = { readonly app: Live; readonly source: string } | { readonly lists:
 
 export const apps = defineRead({
   name: "apps",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show which Argo CD and Flux apps are in sync",
   examples: ["apps", "apps argocd", "apps website"],
   params: {

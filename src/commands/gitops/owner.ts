@@ -29,6 +29,8 @@ type Owner = { readonly title: string } & (
 
 export const owner = defineRead({
   name: "owner",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show who manages an object, and where to change it",
   examples: ["owner checkout", "owner shop/configmap/checkout-settings"],
   params: {

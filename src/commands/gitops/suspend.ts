@@ -22,6 +22,10 @@ import {
 
 export const suspend = defineChange({
   name: "suspend",
+  intent: "pause",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   // The end reads the app, also when the requester has lost their own rights.
   access: onApps("get", "patch"),

@@ -21,6 +21,10 @@ import { argoDraft } from "./parts/argo-sync.ts";
 
 export const sync = defineChange({
   name: "sync",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: onApps("get", "list", "watch", "patch"),
   summary: "Sync an Argo CD or Flux app now",

@@ -10,6 +10,10 @@ import { appParam, appPatch, appSpoken, asApply, deploysNote, fieldPatch, onApps
 
 export const unsuspend = defineChange({
   name: "unsuspend",
+  intent: "resume",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: onApps("get", "patch"),
   summary: "Let a suspended app sync by itself again",

@@ -11,6 +11,8 @@ import { readRevision, releaseParams, revisionOf } from "./parts/release.ts";
 
 export const helmDiff = defineRead({
   name: "helm diff",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Compare two revisions of a Helm release",
   examples: ["helm diff blog -n web", "helm diff blog 2 1 -n web"],
   params: {

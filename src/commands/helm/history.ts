@@ -10,6 +10,8 @@ const detailsRead = 10;
 
 export const helmHistory = defineRead({
   name: "helm history",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List the revisions of a Helm release",
   examples: ["helm history blog -n web"],
   params: releaseParams,

@@ -17,6 +17,8 @@ const namespaceOf = (args: { readonly namespace: string | undefined; readonly al
 
 export const helmList = defineRead({
   name: "helm list",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List Helm releases",
   examples: ["helm list -n web", "helm list -A"],
   params: { ...placeParams, allNamespaces: onOff("in all namespaces; short: -A") },

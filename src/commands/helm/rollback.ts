@@ -8,6 +8,10 @@ import { readRevision, releaseParams, revisionOf } from "./parts/release.ts";
 
 export const helmRollback = defineChange({
   name: "helm rollback",
+  intent: "rollback",
+  alsoDecidedAs: ["rollback"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: helmAccess,
   summary: "Roll a Helm release back to an earlier revision",

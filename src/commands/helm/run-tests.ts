@@ -7,6 +7,10 @@ import { releaseParams } from "./parts/release.ts";
 
 export const helmTest = defineChange({
   name: "helm test",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: helmAccess,
   summary: "Run the tests of a Helm release",

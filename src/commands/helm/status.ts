@@ -15,6 +15,8 @@ const workloadsRead = 20;
 
 export const helmStatus = defineRead({
   name: "helm status",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show the state of a Helm release and its workloads",
   examples: ["helm status blog -n web"],
   params: releaseParams,

@@ -9,6 +9,10 @@ import { readSet, setExample } from "./parts/set-values.ts";
 
 export const helmUpgrade = defineChange({
   name: "helm upgrade",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: helmAccess,
   summary: "Change values of a Helm release, keeping its chart",

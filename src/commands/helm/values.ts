@@ -9,6 +9,8 @@ import { readRevision, releaseParams, revisionOf } from "./parts/release.ts";
 
 export const helmValues = defineRead({
   name: "helm values",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show the values of a Helm release",
   examples: ["helm values blog -n web", "helm values blog 1 -n web --all"],
   params: {

@@ -6,6 +6,7 @@ import { confirmed, incidentParam } from "./parts/params.ts";
 
 export const chooseChecklist = defineOwn({
   name: "incident checklist",
+  stops: false,
   summary: "Choose another checklist",
   examples: ["incident checklist performance"],
   params: {
@@ -24,6 +25,7 @@ const number = { usage: "N", summary: "the item's place in the checklist" };
 
 export const tickItem = defineOwn({
   name: "incident tick",
+  stops: false,
   summary: "Tick an item of the checklist",
   examples: ["incident tick 5"],
   params: { item: wordOf(number, wholeNumber({ ...number, min: 1, max: 99 })), incident: incidentParam },

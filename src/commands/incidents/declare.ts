@@ -24,6 +24,7 @@ const params = {
 
 export const declare = defineOwn({
   name: "incident",
+  stops: false,
   summary: "Declare an incident",
   examples: ["incident checkout is failing", "incident a key has leaked --private --severity P1"],
   params,

@@ -61,6 +61,7 @@ async function change(ports: Needed, which: FollowUpId, act: FollowUpAct, asking
 
 const add = defineOwn({
   name: "followup",
+  stops: false,
   summary: "Add a follow-up to an incident",
   examples: ["followup alert on missing keys", "followup inc-12 test the restore --owner @U024BE7LH --due friday"],
   params: {
@@ -116,6 +117,7 @@ const add = defineOwn({
 const plain = (kind: "done" | "ticket", summary: string) =>
   defineOwn({
     name: `followup ${kind}`,
+    stops: false,
     summary,
     examples: [`followup ${kind} inc-12.3`],
     params: { id },
@@ -125,6 +127,7 @@ const plain = (kind: "done" | "ticket", summary: string) =>
 
 const assign = defineOwn({
   name: "followup assign",
+  stops: false,
   summary: "Give a follow-up to another owner",
   examples: ["followup assign inc-12.3 to @U024BE7LH"],
   params: { id, to: said("to", optionalWordOf(who, readMention)) },
@@ -137,6 +140,7 @@ const assign = defineOwn({
 
 const postpone = defineOwn({
   name: "followup postpone",
+  stops: false,
   summary: "Move a follow-up's due date",
   examples: ["followup postpone inc-12.3", "followup postpone inc-12.3 to friday"],
   params: { id, to: said("to", optionalWord({ usage: "DATE", summary: "a day, or how much later; default: 1w" })) },

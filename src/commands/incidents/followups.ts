@@ -21,6 +21,8 @@ function readWhich(text: string): string | Refusal {
 
 export const listFollowUps = defineRead({
   name: "followups",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List follow-ups",
   examples: ["followups", "followups open", "followups inc-12"],
   params: {

@@ -14,6 +14,8 @@ const endedMost = 5;
 
 export const listIncidents = defineRead({
   name: "incidents",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List incidents, with time to acknowledge and to resolve",
   examples: ["incidents", "incidents checkout --since 365d"],
   params: {

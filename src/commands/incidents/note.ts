@@ -11,6 +11,7 @@ const added = ({ id }: Incident): string => `It is in the timeline of ${id}.`;
 
 export const note = defineOwn({
   name: "note",
+  stops: false,
   summary: "Add a note to an incident's timeline",
   examples: ["note the cache was flushed at 13:55", "note inc-12 support has 40 tickets"],
   params: { text: prose("what you saw, did or decided"), incident: incidentParam },
@@ -32,6 +33,7 @@ const readTs = (text: string): string | Refusal =>
 
 export const markMessage = defineOwn({
   name: "incident mark",
+  stops: false,
   summary: "Add a message to the timeline, as 📌 does",
   examples: ["incident mark 1798000000.000100"],
   params: {

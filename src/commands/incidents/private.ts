@@ -5,6 +5,7 @@ import { confirmed, incidentParam } from "./parts/params.ts";
 
 export const makePrivate = defineOwn({
   name: "incident private",
+  stops: false,
   summary: "Move an incident to a private channel",
   examples: ["incident private", "incident private inc-12"],
   params: { incident: incidentParam },

@@ -11,6 +11,8 @@ const versionWords = { usage: "N", summary: "an earlier version; the newest by d
 
 export const showReport = defineRead({
   name: "incident report",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Get an incident's report as a Markdown file",
   examples: ["incident report", "incident report inc-12 --version 1"],
   params: { incident: incidentParam, version: flagOf(versionWords, wholeNumber(versionWords)) },
@@ -21,6 +23,8 @@ export const showReport = defineRead({
 
 export const reportVersions = defineRead({
   name: "incident report versions",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List the versions of an incident's report",
   examples: ["incident report versions inc-12"],
   params: { incident: incidentParam },
@@ -49,6 +53,7 @@ const form = {
 
 export const saveReport = defineOwn({
   name: "incident report save",
+  stops: false,
   summary: "Hand in an edited report as its next version",
   examples: ["incident report save inc-12"],
   params: { report: { ...document("the edited Markdown file"), usage: "REPORT" }, incident: incidentParam },
@@ -65,6 +70,7 @@ export const saveReport = defineOwn({
 
 export const draftAgain = defineOwn({
   name: "incident report draft",
+  stops: false,
   summary: "Draft a report again; edited versions are kept",
   examples: ["incident report draft inc-12"],
   params: { incident: incidentParam },

@@ -34,6 +34,7 @@ export function readMention(text: string): string | Refusal {
 
 export const giveRole = defineOwn({
   name: "incident role",
+  stops: false,
   summary: "Take a role in an incident, or hand it over",
   examples: ["incident role lead", "incident role inc-12 communications @U024BE7LH"],
   params: {
@@ -55,6 +56,7 @@ export const giveRole = defineOwn({
 
 export const joinIncident = defineOwn({
   name: "incident join",
+  stops: false,
   summary: "Get invited to an incident's channel",
   examples: ["incident join inc-12"],
   params: { incident: incidentParam },

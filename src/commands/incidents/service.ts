@@ -8,6 +8,7 @@ import { announced, incidentParam } from "./parts/params.ts";
 
 export const setService = defineOwn({
   name: "incident service",
+  stops: false,
   summary: "Say which service an incident is about",
   examples: ["incident service checkout", "incident service inc-12 production:shop/cart"],
   params: {

@@ -9,6 +9,7 @@ import { announced, incidentParam, readSeverity, textField } from "./parts/param
 
 export const setSeverity = defineOwn({
   name: "incident severity",
+  stops: false,
   summary: "Set an incident's severity",
   examples: ["incident severity P0", "incident severity inc-12 P2"],
   params: {

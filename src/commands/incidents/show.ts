@@ -7,6 +7,8 @@ import { incidentParam } from "./parts/params.ts";
 
 export const showIncident = defineRead({
   name: "incident show",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show how an incident stands",
   examples: ["incident show", "incident show inc-12"],
   params: { incident: incidentParam },

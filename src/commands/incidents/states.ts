@@ -7,6 +7,7 @@ import { announced, incidentParam, prose, readIncidentId } from "./parts/params.
 const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, example: string) =>
   defineOwn({
     name: `incident ${kind}`,
+    stops: false,
     summary,
     examples: [`incident ${kind} ${example}`, `incident ${kind} inc-12`],
     params: { text: prose("for the timeline"), incident: incidentParam },
@@ -21,6 +22,7 @@ export const reopen = stateVerb("reopen", "Open an incident again", "inc-12 it f
 
 export const mergeIncident = defineOwn({
   name: "incident merge",
+  stops: false,
   summary: "Merge a duplicate into another incident",
   examples: ["incident merge into inc-12", "incident merge inc-13 into inc-12"],
   params: {

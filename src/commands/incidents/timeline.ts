@@ -15,6 +15,8 @@ const entriesMost = 10_000;
 
 export const showTimeline = defineRead({
   name: "incident timeline",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show what happened in an incident",
   examples: ["incident timeline", "incident timeline inc-12"],
   params: { incident: incidentParam },

@@ -7,6 +7,7 @@ import { incidentParam, prose, proseField, textField } from "./parts/params.ts";
 
 export const updateIncident = defineOwn({
   name: "incident update",
+  stops: false,
   summary: "Send an update to stakeholders",
   examples: ["incident update", "incident update payments work again, we are watching"],
   params: { text: prose("default: a form with a draft"), incident: incidentParam, news: proseField("the update") },

@@ -9,6 +9,7 @@ import { reasonAfter } from "../parts/reason.ts";
 
 export const delegate = defineOwn({
   name: "delegate",
+  stops: false,
   typedOnly: true,
   summary: "Let somebody approve in your place for a while",
   examples: [

@@ -5,6 +5,8 @@ import { bold, code, message, type Piece, time } from "../../core/message.ts";
 
 export const delegations = defineRead({
   name: "delegations",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List who can approve for whom",
   examples: ["delegations"],
   params: {},

@@ -6,6 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 
 export const login = defineOwn({
   name: "login",
+  stops: false,
   summary: "Sign in, or refresh your groups",
   examples: ["login"],
   params: {},

@@ -5,6 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 
 export const logout = defineOwn({
   name: "logout",
+  stops: false,
   summary: "Sign out",
   examples: ["logout"],
   params: {},

@@ -12,6 +12,8 @@ interface Known {
 
 export const oncall = defineRead({
   name: "oncall",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show who is on call",
   examples: ["oncall", "oncall payments"],
   params: { schedule: optionalWord({ usage: "SCHEDULE", summary: "one schedule; all if left out" }) },

@@ -7,6 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 
 export const undelegate = defineOwn({
   name: "undelegate",
+  stops: false,
   summary: "End a delegation early",
   examples: ["undelegate d-4k7m2qx"],
   params: { delegation: wordOf({ usage: "DELEGATION", summary: "its id, such as d-4k7m2qx" }, readId) },

@@ -6,6 +6,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 
 export const unlink = defineOwn({
   name: "unlink",
+  stops: false,
   summary: "Sign somebody out",
   examples: ["unlink @U012AB3CD", "unlink @U012AB3CD because the phone was stolen"],
   params: {

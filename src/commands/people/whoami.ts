@@ -18,6 +18,8 @@ interface Facts extends IdentityStanding {
 
 export const whoami = defineRead({
   name: "whoami",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show your groups and sign-in",
   examples: ["whoami"],
   params: {},

@@ -8,6 +8,8 @@ import { render } from "./parts/render.ts";
 
 export const quality = defineRead({
   name: "quality",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show the score, trend and gate of each dataset",
   examples: ["quality", "quality reporting", "quality reporting/orders"],
   params: { target: scope({ kinds: datasetKinds, summary: "a cluster, a namespace or a dataset; all if left out" }) },

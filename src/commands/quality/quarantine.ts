@@ -22,6 +22,9 @@ import {
 
 export const quarantine = defineChange({
   name: "quarantine",
+  intent: "apply",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: patchCronJobs,
   summary: "Close a dataset's gate and hold the CronJobs that read it",

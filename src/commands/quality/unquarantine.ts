@@ -18,6 +18,9 @@ import {
 
 export const unquarantine = defineChange({
   name: "unquarantine",
+  intent: "apply",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchCronJobs,
   summary: "Release a dataset from quarantine",

@@ -10,6 +10,9 @@ import { whyHeld } from "./parts/holds.ts";
 
 export const validate = defineChange({
   name: "validate",
+  intent: "run",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ group: "batch", resource: "jobs", verbs: ["create"] }],
   summary: "Validate a dataset now",

@@ -13,6 +13,8 @@ import { type QueryCluster, render } from "./parts/render.ts";
 
 export const queryClusters = defineRead({
   name: "query clusters",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show size, load and queue of Trino and Presto clusters",
   examples: ["query clusters", "query clusters data", "query clusters query-cluster"],
   params: {

@@ -16,6 +16,10 @@ import { loadFor, queriesText, runsOn, type Seen } from "./parts/engine.ts";
 
 export const resize = defineChange({
   name: "resize",
+  intent: "scale",
+  alsoDecidedAs: ["scale"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchScales,
   summary: "Set the number of workers, and show what they cost",

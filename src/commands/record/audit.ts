@@ -18,6 +18,8 @@ type Facts = AuditAnswer | { readonly kind: "verified"; readonly ok: boolean; re
 
 export const audit = defineRead({
   name: "audit",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Search the audit log, or verify it",
   examples: [
     "audit payments --since 7d",

@@ -19,6 +19,8 @@ interface Waiting {
 
 export const approvals = defineRead({
   name: "approvals",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List requests waiting for approval",
   examples: ["approvals", "approvals --mine"],
   params: { mine: onOff("only your own requests") },

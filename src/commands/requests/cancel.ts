@@ -10,6 +10,7 @@ const words = { usage: "REQUEST", summary: "the request's id, such as r-4k7m2qx"
 
 export const cancel = defineOwn({
   name: "cancel",
+  stops: true,
   summary: "Cancel a request before it starts",
   examples: ["cancel r-4k7m2qx", "cancel r-4k7m2qx because it is the wrong cluster"],
   params: {

@@ -13,6 +13,9 @@ interface Facts {
 
 export const policyApply = defineChange({
   name: "policy apply",
+  intent: "other",
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "Apply a changed policy from the configuration file",
   examples: ["policy apply because platform now approves payments too"],

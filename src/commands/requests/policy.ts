@@ -14,6 +14,8 @@ interface Facts {
 
 export const policy = defineRead({
   name: "policy",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show the active policy",
   examples: ["policy"],
   params: {},

@@ -34,6 +34,8 @@ const words = { usage: "REQUEST", summary: "the request's id" };
 
 export const request = defineRead({
   name: "request",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show one request in full",
   examples: ["request r-4k7m2qx"],
   params: { id: wordOf(words, readRequestId) },

@@ -14,6 +14,8 @@ const words = { usage: "REQUEST", summary: "the request's id" };
 
 export const why = defineRead({
   name: "why",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show why a request needs its approvals, and who can give them",
   examples: ["why r-4k7m2qx"],
   params: { request: wordOf(words, readRequestId) },

@@ -11,6 +11,10 @@ import { oneRollout } from "./parts/read.ts";
 
 export const abort = defineChange({
   name: "abort",
+  intent: "rollback",
+  alsoDecidedAs: ["rollback"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: patchRolloutStatus,
   summary: "Abort a Rollout and return to its stable revision",

@@ -35,6 +35,10 @@ const thisStep = ["currentPodHash", "currentStepIndex", "pauseConditions", "abor
 
 export const promote = defineChange({
   name: "promote",
+  intent: "resume",
+  alsoDecidedAs: ["resume"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchRolloutStatus,
   summary: "Promote a Rollout past its current step",

@@ -18,6 +18,10 @@ import { oneRollout, readRollout } from "./parts/read.ts";
 
 export const retry = defineChange({
   name: "retry",
+  intent: "resume",
+  alsoDecidedAs: ["resume"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchRolloutStatus,
   summary: "Start an aborted Rollout again",

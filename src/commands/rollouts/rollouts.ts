@@ -9,6 +9,8 @@ import { type Found, render, shownPart } from "./parts/render.ts";
 
 export const rollouts = defineRead({
   name: "rollouts",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show the step, weight and analysis of Argo Rollouts",
   examples: ["rollouts", "rollouts releases", "rollouts recommender"],
   params: {

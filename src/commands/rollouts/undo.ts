@@ -26,6 +26,10 @@ const revision = {
 
 export const undo = defineChange({
   name: "undo",
+  intent: "rollback",
+  alsoDecidedAs: ["rollback"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: [patchRollouts, ...patchDeployments],
   summary: "Return a Rollout to an earlier revision",

@@ -10,6 +10,7 @@ const stepWords = { usage: "N", summary: "only if it waits at this step", min: 1
 
 export const confirmStep = defineOwn({
   name: "confirm",
+  stops: false,
   summary: "Let a run go on that waits for a person",
   examples: ["confirm r-4k7m2qx"],
   params: { run: wordOf(runWords, readRunId), step: flagOf(stepWords, wholeNumber(stepWords)) },

@@ -10,6 +10,9 @@ import { rehearsedRepeat, repeatFlags, scheduleDraft, whenWords } from "./parts/
 
 export const reschedule = defineChange({
   name: "reschedule",
+  intent: "other",
+  usableBy: ["agents"],
+  stops: false,
   schema: 1,
   summary: "Move or renew a schedule",
   examples: ["reschedule r-4k7m2qx daily at 03:00", "reschedule r-4k7m2qx --ends 90d"],

@@ -16,6 +16,9 @@ const followedForMs = 7 * 86_400_000;
 
 export const runRunbook = defineChange({
   name: "run runbook",
+  intent: "run runbook",
+  usableBy: ["agents", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Start a runbook",
   examples: ["run runbook nightly-pipeline", "run nightly-pipeline workers=4 because last night's load failed"],

@@ -11,6 +11,8 @@ import { runbookNamed } from "./parts/chosen.ts";
 
 export const listRunbooks = defineRead({
   name: "runbooks",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List the runbooks, or show one with its parameters",
   examples: ["runbooks", "runbooks nightly-pipeline"],
   params: { name: optionalWord({ usage: "NAME", summary: "one runbook" }) },

@@ -16,6 +16,8 @@ type Facts = { readonly all: readonly Run[] } | { readonly run: Run; readonly re
 
 export const listRuns = defineRead({
   name: "runs",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List recent runs, or show one with its output",
   examples: ["runs", "runs r-4k7m2qx"],
   params: { run: optionalWordOf({ ...runWords, summary: "a run or a schedule" }, readRunId) },

@@ -7,6 +7,9 @@ import { rehearsedRepeat, repeatFlags, scheduleDraft, whenWords } from "./parts/
 
 export const schedule = defineChange({
   name: "schedule",
+  intent: "other",
+  usableBy: ["agents"],
+  stops: false,
   schema: 1,
   summary: "Repeat a command or a runbook at set times",
   examples: [

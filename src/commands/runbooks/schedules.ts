@@ -17,6 +17,8 @@ const shown = 15;
 
 export const listSchedules = defineRead({
   name: "schedules",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "List the schedules with their next times",
   examples: ["schedules", "schedules r-4k7m2qx"],
   params: { schedule: optionalWordOf(scheduleWords, readRequestId) },

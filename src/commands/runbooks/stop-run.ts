@@ -7,6 +7,7 @@ import { readRunId, runWords } from "./parts/chosen.ts";
 
 export const stopTheRun = defineOwn({
   name: "stop run",
+  stops: true,
   summary: "Stop a run and undo its steps",
   examples: ["stop run r-4k7m2qx"],
   params: { run: wordOf(runWords, readRunId) },

@@ -10,6 +10,7 @@ import { scheduleWords } from "./parts/chosen.ts";
 
 export const unschedule = defineOwn({
   name: "unschedule",
+  stops: true,
   summary: "End a schedule",
   examples: ["unschedule r-4k7m2qx"],
   params: { schedule: wordOf(scheduleWords, readRequestId) },

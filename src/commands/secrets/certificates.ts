@@ -14,6 +14,8 @@ const mostHosts = 3;
 
 export const certificates = defineRead({
   name: "certificates",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show when certificates expire",
   examples: ["certificates", "certificates shop"],
   params: {

@@ -11,6 +11,10 @@ import { newValuesIn } from "./parts/new-values.ts";
 
 export const refresh = defineChange({
   name: "refresh",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ group: "external-secrets.io", resource: "externalsecrets", verbs: ["get", "list", "watch", "patch"] }],
   summary: "Refresh an ExternalSecret from its store",

@@ -12,6 +12,10 @@ import { newValuesIn } from "./parts/new-values.ts";
 
 export const renew = defineChange({
   name: "renew",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [
     { group: "cert-manager.io", resource: "certificates", subresource: "status", verbs: ["get", "patch"] },

@@ -15,6 +15,10 @@ const followedForMs = 7 * 86_400_000;
 
 export const rotate = defineChange({
   name: "rotate",
+  intent: "run runbook",
+  alsoDecidedAs: ["run runbook"],
+  usableBy: ["agents"],
+  stops: false,
   schema: 1,
   summary: "Refresh a Secret and restart what uses it",
   examples: ["rotate secret/database", "rotate portal/secret/database because the password has leaked"],

@@ -19,6 +19,8 @@ const mostRows = 40;
 
 export const secrets = defineRead({
   name: "secrets",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show Secrets and their ages, never their values",
   examples: ["secrets", "secrets shop", "secrets portal/secret/database"],
   params: {

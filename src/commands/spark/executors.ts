@@ -16,6 +16,8 @@ import { executorStates, small } from "./parts/words.ts";
 
 export const sparkExecutors = defineRead({
   name: "spark executors",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "List the executors of a Spark application",
   examples: ["spark executors orders-rollup"],
   params: { target: sparkTarget },

@@ -13,6 +13,10 @@ import { readRuns, sparkTarget } from "./parts/read.ts";
 
 export const sparkKill = defineChange({
   name: "spark kill",
+  intent: "delete",
+  alsoDecidedAs: ["delete"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   // The patch is what recovery bumps the version with.
   access: [onApplications("delete", "patch")],

@@ -16,6 +16,9 @@ const mostShown = 20;
 
 export const sparkList = defineRead({
   name: "spark list",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
+  showsKinds: [applications, schedules],
   summary: "List Spark applications and schedules",
   examples: ["spark list", "spark list data"],
   params: { target: place({ summary: "a cluster or a namespace; all if left out" }) },

@@ -16,6 +16,8 @@ const { since, grep, tail, container } = logs.params;
 
 export const sparkLogs = defineRead({
   name: "spark logs",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["logs"],
   summary: "Show the log of a Spark driver or executor",
   examples: [
     "spark logs orders-rollup",

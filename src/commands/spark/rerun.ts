@@ -24,6 +24,10 @@ import { merged, resizeParams, resizePatch } from "./parts/resize.ts";
 
 export const sparkRerun = defineChange({
   name: "spark rerun",
+  intent: "run",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: [onApplications("create", "patch")],
   summary: "Run a Spark application again, or start a schedule's run now",

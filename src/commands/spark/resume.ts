@@ -11,6 +11,10 @@ import { sparkTarget } from "./parts/read.ts";
 
 export const sparkResume = defineChange({
   name: "spark resume",
+  intent: "resume",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: patchBoth,
   summary: "Start a suspended Spark application or schedule again",

@@ -20,6 +20,8 @@ import { button, line, small } from "./parts/words.ts";
 
 export const sparkSize = defineRead({
   name: "spark size",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get", "top"],
   summary: "Explain the memory and cost of a Spark application, with advice",
   examples: ["spark size orders-rollup"],
   params: { target: sparkTarget },

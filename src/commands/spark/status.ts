@@ -33,6 +33,8 @@ const mostRuns = 10;
 
 export const sparkStatus = defineRead({
   name: "spark status",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show the state and cost of a Spark application or schedule",
   examples: ["spark status orders-rollup", "spark status data/daily-revenue"],
   params: { target: sparkTarget },

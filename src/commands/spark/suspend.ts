@@ -10,6 +10,10 @@ import { sparkTarget } from "./parts/read.ts";
 
 export const sparkSuspend = defineChange({
   name: "spark suspend",
+  intent: "pause",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   access: patchBoth,
   summary: "Stop a Spark application or schedule until it is resumed",

@@ -26,6 +26,10 @@ const undoWithinMs = 10 * 60_000;
 
 export const canary = defineChange({
   name: "canary",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   // The undo reads the route, also when the requester has lost their own rights.
   access: routeResources.map((route) => ({ ...route, verbs: ["get", "patch"] })),

@@ -5,6 +5,7 @@ import { word } from "../../core/params.ts";
 
 export const stopCanary = defineOwn({
   name: "canary stop",
+  stops: true,
   summary: "Stop a canary and put its weights back",
   examples: ["canary stop r-7k2m9qd"],
   params: { id: word({ usage: "REQUEST", summary: "the canary's request" }) },

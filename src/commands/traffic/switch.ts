@@ -25,6 +25,10 @@ function readLabel(text: string): { readonly key: string; readonly value: string
 
 export const switchService = defineChange({
   name: "switch",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   access: [{ group: "", resource: "services", verbs: ["get", "patch"] }],
   summary: "Point a Service at another version's pods",

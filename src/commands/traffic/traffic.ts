@@ -17,6 +17,8 @@ const rowsMost = 50;
 
 export const traffic = defineRead({
   name: "traffic",
+  usableBy: ["runbooks", "schedules"],
+  shows: ["get"],
   summary: "Show routes, their weights and mutual TLS",
   examples: ["traffic", "traffic storefront", "traffic storefront/gallery"],
   params: { target: scope({ kinds: routeKinds, summary: "a cluster, a namespace or a route; all if left out" }) },

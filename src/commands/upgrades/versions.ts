@@ -11,6 +11,8 @@ import { readVersions } from "./parts/read-versions.ts";
 
 export const versions = defineRead({
   name: "versions",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Compare versions across clusters",
   examples: ["versions", "versions checkout", "versions -n shop"],
   params: {

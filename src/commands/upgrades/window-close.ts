@@ -7,6 +7,10 @@ import { unfreeze } from "../emergencies/unfreeze.ts";
 
 export const closeWindow = defineChange({
   name: "window close",
+  intent: "unfreeze",
+  alsoDecidedAs: ["unfreeze"],
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "End an upgrade window early",
   examples: ["window close up-4a7c21 because the upgrade is done"],

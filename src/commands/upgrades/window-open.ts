@@ -16,6 +16,10 @@ const wrong = (says: string): Refusal => refuse("bad-argument", says, `Example: 
 
 export const openWindow = defineChange({
   name: "window open",
+  intent: "freeze",
+  alsoDecidedAs: ["freeze"],
+  usableBy: [],
+  stops: false,
   schema: 1,
   summary: "Announce an upgrade window and freeze everything else",
   examples: [example, "window open production for 4h --from 22:00 because of the Kubernetes upgrade"],

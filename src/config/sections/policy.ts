@@ -130,7 +130,12 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting)
   const meant = { ...canonical, rules: canonical.rules.map((one) => withSaidDefaults(one, defaults)) };
   // As if a rule had said it. The section itself is in the digest of the whole configuration.
   const atLeast = agents && requirementOf(s.readSetting(approvals, { count: 1, from: agents.approvers }), around);
-  return { digest: digestOf(meant as unknown as Json), ...canonical, ...(atLeast && { agents: { atLeast } }) };
+  return {
+    digest: digestOf(meant as unknown as Json),
+    verbs: {},
+    ...canonical,
+    ...(atLeast && { agents: { atLeast } }),
+  };
 }
 
 /**

@@ -46,9 +46,8 @@ export function agentDesk(handling: Handling, accountOf: AccountOf): AgentDesk {
 }
 
 function asRead(parsed: Parsed): Parsed | Refusal {
-  const { name, kind, alsoTyped } = parsed.action;
-  const spellings = [name, ...(alsoTyped?.words ?? []).map((words) => words.split(" ")[0])];
-  if (kind === "read" && agentReads.some((verb) => spellings.includes(verb))) return { ...parsed, share: false };
+  const { name, kind, usableBy } = parsed.action;
+  if (kind === "read" && usableBy.includes("agents")) return { ...parsed, share: false };
   return refuse("not-for-agents", `Agents can't read with ${name}.`, `They read with ${agentReads.join(", ")}.`);
 }
 

@@ -2,7 +2,7 @@
 
 import { withVotesOf } from "../../approvals/steps.ts";
 import { approvalStep, verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
-import type { Plan } from "../../core/plan.ts";
+import { asTyped, type Plan } from "../../core/plan.ts";
 import type { Decision } from "../../core/policy.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/request.ts";
@@ -31,9 +31,7 @@ export async function decideAgain(
     );
   // It changes nothing, and the runbook says who approves it.
   if (action.name === approvalStep.name) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
-  // A plan that was made again does not know what was typed.
-  const { typedAs } = request.plan;
-  const whole = typedAs === undefined ? plan : { ...plan, typedAs };
+  const whole = asTyped(request.plan, plan);
   const about = await questionAbout(deps, { action, invocation: request.invocation }, whole, {
     person,
     now: deps.clock.now(),

@@ -1,6 +1,5 @@
 // What each freeze stops at one place: every verb that changes something is asked about as the bot itself would ask.
-import { freezes } from "../../approvals/policy.ts";
-import { withFreezes } from "../../approvals/set-freezes.ts";
+import { frozenBy, withFreezes } from "../../approvals/set-freezes.ts";
 import type { Question } from "../../core/policy.ts";
 import type { FreezeTimes, FrozenThere } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -25,7 +24,9 @@ export async function frozenThere(
     const at = one.begins ?? now;
     const freeze = policy.freezes.find(({ name }) => name === one.name);
     if (freeze === undefined) return [];
-    const stopped = asked.filter(({ question }) => freezes(freeze, { ...question, now: at }));
+    const stopped = asked.filter(
+      ({ question }) => frozenBy({ ...policy, freezes: [freeze] }, { ...question, now: at }) !== null,
+    );
     return stopped.length === 0 ? [] : [{ ...one, stops: stopped.map(({ verb }) => verb) }];
   });
 }

@@ -4,7 +4,7 @@ import type { Holder } from "../../approvals/events.ts";
 import { unreadable } from "../../approvals/unreadable.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube.ts";
-import { changedObjects, changesOnlySettings } from "../../core/plan.ts";
+import { asTyped, changedObjects, changesOnlySettings } from "../../core/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Request, standingGlass } from "../../core/request.ts";
 import { markedAsInDrill } from "../../incidents/drill.ts";
@@ -99,17 +99,8 @@ async function later(deps: Deps, request: Request, says: string): Promise<JobOut
 
 /** Verbs that stop a release end the watching of an earlier result on the same object. */
 async function interrupt(executing: Executing, request: Request): Promise<void> {
-  const stopping = [
-    "rollback",
-    "helm rollback",
-    "pause",
-    "abort",
-    "undo",
-    "spark rerun",
-    "spark suspend",
-    "spark kill",
-  ];
-  if (!stopping.includes(request.invocation.verb)) return;
+  const { verb } = request.plan.typedAs ?? request.invocation;
+  if (executing.deps.verbs.get(verb)?.stops !== true) return;
   for (const key of changedObjects(request.plan.changes).map(fullName)) {
     const watched = await executing.deps.store.requests.list({ states: ["verifying"], object: key, limit: 20 });
     await supersedeWatchers(
@@ -124,8 +115,9 @@ async function interrupt(executing: Executing, request: Request): Promise<void> 
 async function claimAfterLook(acting: Acting, request: Request): Promise<Request | "replanned" | Refusal> {
   const { deps, requester } = acting;
   if (isRefusal(requester)) return requester;
-  const plan = await planAgain(acting, request);
-  if (isRefusal(plan)) return plan;
+  const fresh = await planAgain(acting, request);
+  if (isRefusal(fresh)) return fresh;
+  const plan = asTyped(request.plan, fresh);
   const { since } = deps.policyFile.inForce();
   const guard = await incidentGuard(deps, request);
   const decision = await decideAgain(deps, request, plan, { throughFreezes: goesThroughFreezes(deps, request) });

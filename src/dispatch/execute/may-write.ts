@@ -4,7 +4,7 @@ import { isInForce } from "../../approvals/freeze.ts";
 import { haltedNow } from "../../approvals/life-words.ts";
 import { frozenBy } from "../../approvals/set-freezes.ts";
 import { verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
-import { changesOnlySettings } from "../../core/plan.ts";
+import { changesOnlySettings, procedureIn } from "../../core/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/request.ts";
 import { policyWithFreezes, type Through } from "../decide/decide-now.ts";
@@ -48,7 +48,9 @@ async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> 
   const asked = { person, now, dryRun: false, runbook: request.under?.runbook };
   const question = await questionAbout(deps, { action, invocation: request.invocation }, request.plan, asked);
   if (isRefusal(question)) return question;
-  const freeze = frozenBy({ ...policy, freezes: inForce }, question);
+  // The steps of a runbook become requests of their own, and meet the freezes then.
+  const own = procedureIn(request.plan) === undefined ? question : { ...question, steps: [] };
+  const freeze = frozenBy({ ...policy, freezes: inForce }, own);
   return freeze === null
     ? null
     : refuse("frozen", `Changes there are frozen (${freeze.name}): ${freeze.reason}`, "Until when: `/ops freezes`");

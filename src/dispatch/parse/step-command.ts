@@ -1,24 +1,18 @@
 // Which commands may be a step of a runbook.
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Automation } from "../../core/verb-traits.ts";
 import { isBuiltInKind } from "./kind-words.ts";
 import { type Parsed, parse, type Verbs } from "./parse.ts";
 import { readTarget } from "./target.ts";
 
-/** They change who may act or whether the bot acts, or start further work that nobody would have read. */
-const onlyByPeople: readonly string[] = [
-  ...["policy apply", "grant", "extend", "halt", "unhalt", "unfreeze", "schedule", "reschedule", "run runbook"],
-  "drill start",
-  ...["window open", "window close", "access review start"],
-  "rotate",
-];
-
 /** A whole command. A word that still holds a `{{placeholder}}` counts as right. */
-export function stepCommand(text: string, verbs: Verbs): Parsed | Refusal {
+export function stepCommand(text: string, verbs: Verbs, by: Automation = "runbooks"): Parsed | Refusal {
   const parsed = parse(text, verbs);
   if (isRefusal(parsed)) return parsed;
-  const { kind, name } = parsed.action;
+  const { usableBy, name } = parsed.action;
   const usage = `Usage: \`/ops help ${name}\``;
-  if (kind === "own" || onlyByPeople.includes(name))
+  if (!usableBy.includes(by))
     return refuse("bad-argument", `“${name}” can't run in a runbook or a schedule.`, `A person must type it. ${usage}`);
   if (parsed.dryRun)
     return refuse("bad-argument", `With --dry-run, “${name}” would change nothing.`, `Leave it out. ${usage}`);

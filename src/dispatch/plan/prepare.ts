@@ -29,6 +29,7 @@ import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import { podsOf, stayingNotes, trueOf, whicheverAreReady } from "./pods-that-stay.ts";
+import { typedObjectsOf } from "./typed-objects.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
 export interface Preparing {
@@ -68,7 +69,8 @@ async function planOf(deps: Planning, ports: Ports, input: Preparing): Promise<P
   if (isRefusal(identities)) return identities;
   const bound = changes.map((change) => boundTo(change, identities));
   const plan = complete({ action, draft, changes: bound, key: input.digestKey, identities });
-  return withoutSecrets({ ...plan, notes: [...plan.notes, ...ownerNotes] }, ports.clusters);
+  const typed = await typedObjectsOf(ports.clusters, input, plan);
+  return withoutSecrets({ ...plan, ...typed, notes: [...plan.notes, ...ownerNotes] }, ports.clusters);
 }
 
 interface Parts {

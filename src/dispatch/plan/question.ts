@@ -1,6 +1,7 @@
 // What is asked of the policy: about a plan with all its objects, or about the scope of a read.
 
 import { questionOf } from "../../approvals/question.ts";
+import { impliedByPlan, withTypedPlaces } from "../../changes/implied.ts";
 import { changeView, type Where } from "../../changes/view.ts";
 import { placesOf } from "../../commands/parts/places.ts";
 import type { AnyAction, SystemPlace } from "../../core/action.ts";
@@ -14,11 +15,11 @@ import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Invoked } from "../parse/invoke.ts";
-import { stepQuestions } from "./step-questions.ts";
+import { stepQuestions, typedPlacesOf } from "./step-questions.ts";
 
 /** What of an invocation is asked about: a stored one has no more, when its verb is gone. */
 export interface Verb {
-  readonly action: Pick<AnyAction, "name" | "kind" | "params">;
+  readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs">;
   readonly invocation: Invocation;
 }
 
@@ -50,29 +51,44 @@ export async function questionAbout(
   const beneficiary = isAsker ? null : await known(people, gains.userId);
   if (isRefusal(beneficiary)) return beneficiary;
   const procedure = procedureIn(plan);
-  const about = aboutPlan(plan, whereOf({ clusters, effects }));
+  const where = whereOf({ clusters, effects });
+  const about = aboutPlan(plan, where);
   const named = asked.runbook === undefined ? {} : { runbook: asked.runbook };
-  const also = alsoAsked(plan, about).map((one) => ({ ...one, args: { ...one.args, ...named } }));
-  const steps = plan.typedAs === undefined ? also : [...also, plan.typedAs];
   const decided = plan.decidedAs === undefined ? invoked : { ...invoked, invocation: plan.decidedAs };
+  const command = { verb: decided.invocation.verb, args: base(decided, asked).args };
+  const typed = plan.typedAs?.verb ?? command.verb;
+  const also = alsoAsked(invoked, plan, about).map((one) => ({ ...one, typed, args: { ...one.args, ...named } }));
+  const ofProcedure = procedure === undefined ? [] : stepQuestions(procedure);
+  const steps = [...also, ...(plan.typedAs === undefined ? [] : [plan.typedAs]), ...ofProcedure];
+  const ofPlan = impliedByPlan(plan, { ...command, intent: invoked.action.intent }, where.environmentOf);
+  const implied = [
+    ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),
+    ...withTypedPlaces([], command, typedPlacesOf(procedure?.steps ?? [])),
+  ];
   return questionOf({
     ...base(decided, asked),
-    ...{ verb: decided.invocation.verb, beneficiary },
+    verb: command.verb,
+    typed,
+    beneficiary,
     ...about,
     ...(steps.length === 0 ? {} : { steps }),
+    ...(implied.length === 0 ? {} : { implied }),
     ...(plan.commit === undefined ? {} : { commit: plan.commit }),
-    ...(procedure === undefined ? {} : { steps: [...steps, ...stepQuestions(procedure)] }),
   });
 }
 
-/** The questions under the other verbs whose rules hold for this plan too. */
+/** The questions under the other verbs that a rule must allow too: those that the plan names, and those that only the verb does. */
 export function alsoAsked(
+  { action, invocation }: Verb,
   plan: Pick<Plan, "alsoDecidedAs" | "changes">,
   about: ReturnType<typeof aboutPlan>,
 ): readonly StepQuestion[] {
-  return [plan.alsoDecidedAs ?? [], releaseIn(plan.changes)?.sameAs ?? []]
-    .flat()
-    .map((one) => ({ ...about, ...one, step: one.verb, verbKind: "change" }));
+  const planned = [plan.alsoDecidedAs ?? [], releaseIn(plan.changes)?.sameAs ?? []].flat();
+  const { target } = invocation.args;
+  const declared = (action.alsoDecidedAs ?? [])
+    .filter((verb) => !planned.some((one) => one.verb === verb))
+    .map((verb) => ({ verb, args: verb === "apply" || target === undefined ? {} : { target } }));
+  return [...planned, ...declared].map((one) => ({ ...about, ...one, step: one.verb, verbKind: "change" }));
 }
 
 export function whereOf({ clusters, effects }: Omit<World, "people">): Omit<Where, "namespace"> {

@@ -1,8 +1,9 @@
 // What the policy is asked about the steps of a runbook or a schedule, each question once.
 
+import { withTypedPlaces } from "../../changes/implied.ts";
 import { placesOfSteps } from "../../changes/procedure.ts";
-import type { StepQuestion } from "../../core/policy.ts";
-import type { ProcedureChange } from "../../core/procedure.ts";
+import type { Place, StepQuestion } from "../../core/policy.ts";
+import type { ApprovedStep, ProcedureChange } from "../../core/procedure.ts";
 import { backAt } from "../../schedules/times.ts";
 
 export function stepQuestions(procedure: ProcedureChange): readonly StepQuestion[] {
@@ -16,6 +17,7 @@ export function stepQuestions(procedure: ProcedureChange): readonly StepQuestion
     return [asks, ...alsoAsks].map((one) => ({
       ...one,
       args: one.verbKind === "change" ? { ...one.args, ...named } : one.args,
+      ...(one.implied && { implied: one.implied.map((part) => ({ ...part, args: { ...part.args, ...named } })) }),
       ...timed(role === "finally" ? (back ?? first) : first),
     }));
   });
@@ -24,7 +26,20 @@ export function stepQuestions(procedure: ProcedureChange): readonly StepQuestion
     const risks = [...new Set(all.flatMap((one) => one.risks))];
     const newRisks = [...new Set(all.flatMap((one) => one.newRisks ?? one.risks))];
     const about = { args: named, places: placesOfSteps(steps), risks, newRisks };
-    all.push({ step: "start", verb: "run runbook", verbKind: "change", ...about, ...timed(first) });
+    const implied = withTypedPlaces([], { verb: "run runbook", args: named }, typedPlacesOf(steps));
+    all.push({
+      step: "start",
+      verb: "run runbook",
+      verbKind: "change",
+      ...about,
+      ...(implied.length === 0 ? {} : { implied }),
+      ...timed(first),
+    });
   }
   return [...new Map(all.map((one) => [JSON.stringify({ ...one, step: "" }), one])).values()];
+}
+
+/** The objects that steps name and do not change. */
+export function typedPlacesOf(steps: readonly ApprovedStep[]): readonly Place[] {
+  return steps.flatMap(({ asks }) => asks?.implied?.find(({ verb }) => verb === asks.verb)?.places ?? []);
 }

@@ -2,12 +2,12 @@
 import { type Asked, questionOf } from "../../approvals/question.ts";
 import type { AccessConfig } from "../../core/access.ts";
 import type { AnyAction } from "../../core/action.ts";
-import { alsoWithoutPlan } from "../../core/also-decided.ts";
 import type { Place, Question } from "../../core/policy.ts";
-import { aboutPlan, inSystem } from "./question.ts";
+import { aboutPlan, alsoAsked, inSystem } from "./question.ts";
+import { supposedChange } from "./supposed-change.ts";
 import { supposedGrant } from "./supposed-grant.ts";
 
-type Supposed = Pick<AnyAction, "name" | "kind" | "params" | "system" | "asks">;
+type Supposed = Pick<AnyAction, "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access">;
 
 export interface Supposing {
   readonly verbs: ReadonlyMap<string, Supposed>;
@@ -23,7 +23,8 @@ export function suppose(supposing: Supposing, asked: Omit<Asked, "verbKind">): Q
   const { waiting, ...others } = asked;
   const action = supposing.verbs.get(asked.verb);
   if (action === undefined) throw new Error(`${asked.verb} is no verb`);
-  if (asked.verb !== "breakglass") return supposed(supposing, action, { ...others, verbKind: action.kind });
+  if (asked.verb !== "breakglass")
+    return supposed(supposing, action, { typed: asked.verb, ...others, verbKind: action.kind });
   // Of its own, break-glass has no place: it is about the plan of what waits.
   if (waiting === undefined) return questionOf({ ...others, verbKind: action.kind });
   const plan = suppose(supposing, { ...others, verb: waiting });
@@ -36,33 +37,37 @@ function supposed({ access, environmentOf }: Supposing, action: Supposed, asked:
     const plan = supposedGrant(access, asked);
     const about = aboutPlan(plan, { environmentOf, clustersOf: () => [] });
     const args = { ...scopeArg(places), ...asked.args };
-    return questionOf({ ...asked, verb: "grant", args, places: about.places, risks: [...asked.risks, ...about.risks] });
-  }
-  if (verb === "window open" || verb === "window close") {
-    const also =
-      verb === "window open"
-        ? { verb: "freeze", args: { scope: "everything" } }
-        : { verb: "unfreeze", args: asked.args };
-    const about = { places: [], risks: asked.risks };
-    return questionOf({ ...asked, ...about, steps: [{ ...about, ...also, step: also.verb, verbKind: "change" }] });
-  }
-  const [also] = alsoWithoutPlan(asked);
-  if (also !== undefined) {
-    const about = { places: places.map(changed(verb)), risks: asked.risks };
     return questionOf({
       ...asked,
-      ...about,
-      steps: [{ ...about, ...also, step: also.verb, verbKind: "change" }],
+      verb: "grant",
+      typed: "grant",
+      args,
+      places: about.places,
+      risks: [...asked.risks, ...about.risks],
     });
   }
+  const about = { ...placesFor(action, asked), risks: asked.risks };
+  const { implied: _, ...shared } = about;
+  const also = alsoAsked({ action, invocation: asked }, { changes: [] }, shared);
+  const steps = also.map((one) => ({ ...one, typed: verb, args: { ...windowArgs(asked), ...one.args } }));
+  return questionOf({ ...asked, ...about, ...(steps.length === 0 ? {} : { steps }) });
+}
+
+/** A window is a freeze of everything else. */
+function windowArgs({ verb, args }: Asked): Question["args"] {
+  return verb === "window open" ? { scope: "everything" } : verb === "window close" ? args : {};
+}
+
+function placesFor(action: Supposed, asked: Asked): Pick<Question, "places" | "implied"> {
+  const { places } = asked;
   const system = action.system ?? systemNamed(action, asked);
   if (system !== undefined) {
     const about = places.length === 0 ? [{ cluster: "", environment: "" }] : places;
-    return questionOf({ ...asked, places: about.map((place) => inSystem(system, place)) });
+    return { places: about.map((place) => inSystem(system, place)) };
   }
   // An access review reads a cluster, but its start changes only the bot.
-  if (!hasPlace(action) || verb === "access review start") return questionOf({ ...asked, places: [] });
-  return questionOf({ ...asked, places: places.map(action.kind === "change" ? changed(verb) : looked) });
+  if (!hasPlace(action) || action.name === "access review start") return { places: [] };
+  return action.kind === "change" ? supposedChange(action, asked) : { places: places.map(looked) };
 }
 
 /** `--system jaeger` in no namespace is about all that the system has. */
@@ -79,15 +84,6 @@ export function hasPlace({ params }: Pick<Supposed, "params">): boolean {
 /** A read is decided before anything of the object is known. */
 function looked({ operation: _, replicas: __, ...place }: Place): Place {
   return place.name === "" ? place : { ...place, labels: {}, labelsKnown: false };
-}
-
-function changed(verb: string): (place: Place) => Place {
-  const operation = operationOf(verb);
-  return (place) => (place.name === "" ? place : { operation, ...place });
-}
-
-export function operationOf(verb: string): "update" | "delete" {
-  return verb === "delete" ? "delete" : "update";
 }
 
 /** As a command is stored: `on production:shop/`. */

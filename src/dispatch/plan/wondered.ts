@@ -11,7 +11,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Wondered } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { operationOf, suppose } from "./suppose.ts";
+import { suppose } from "./suppose.ts";
 
 export type Wondering = Pick<Deps, "clusters" | "people" | "verbs" | "inForce" | "clock">;
 
@@ -40,7 +40,7 @@ export async function wonderedThere(
     { verbs: deps.verbs, access, environmentOf },
     {
       ...{ verb, args, beneficiary, risks: [], dryRun: false, who: askerOf(person), now: deps.clock.now() },
-      places: places(waiting ?? verb),
+      places: places(deps.verbs.get(waiting ?? verb)?.intent === "delete" ? "delete" : "update"),
       ...(waiting === undefined ? {} : { waiting }),
     },
   );
@@ -52,7 +52,7 @@ async function whoGains({ people }: Wondering, userId: string | null): Promise<A
   return isRefusal(person) ? person : askerOf(person);
 }
 
-type PlacesFor = (verb: string) => readonly Place[];
+type PlacesFor = (operation: "update" | "delete") => readonly Place[];
 
 /** An object as a change would find it, read once with the asker's own rights; what they may not see is taken for unknown. */
 export async function placesSeen(clusters: Clusters, target: Target): Promise<PlacesFor> {
@@ -61,8 +61,7 @@ export async function placesSeen(clusters: Clusters, target: Target): Promise<Pl
   if (live === null || isRefusal(live)) return () => places;
   const { object, ref } = live;
   const environment = clusters.get(ref.cluster)?.info.environment ?? "";
-  return (verb) => {
-    const operation = operationOf(verb);
+  return (operation) => {
     const after = operation === "delete" ? null : object;
     return placesOfChange({ object: ref, operation, before: object, after }, environment);
   };

@@ -13,9 +13,6 @@ import { portsWithRequests } from "./read-ports.ts";
 import { Sight } from "./sight.ts";
 import { belongsTo } from "./words.ts";
 
-/** Privacy takes from nobody the right to stop something. */
-export const stoppingVerbs: readonly string[] = ["cancel", "revoke", "stop run", "unschedule"];
-
 /** The id of a schedule's run is that of its request with a number. */
 function requestsIn({ action, typed }: Parsed): readonly string[] {
   if (!action.needs.some((port) => portsWithRequests.includes(port))) return [];

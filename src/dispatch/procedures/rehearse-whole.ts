@@ -130,7 +130,7 @@ async function asThePerson(
   asking: Asking,
 ): Promise<{ command: Command; text: string } | Refusal> {
   const { deps } = planner;
-  const parsed = stepCommand(text, deps.verbs);
+  const parsed = stepCommand(text, deps.verbs, "schedules");
   if (isRefusal(parsed)) return parsed;
   const { action, typed } = parsed;
   const channel = whyNeverLet(deps, action, asking.person) ?? (await deps.people.channel(asking.channelId));

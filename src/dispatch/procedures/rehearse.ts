@@ -1,11 +1,11 @@
 // What each step would do today, before anybody approves. Nothing is changed.
 
 import { riskFactsOf } from "../../approvals/risks.ts";
+import { impliedByPlan } from "../../changes/implied.ts";
 import { stepTitle } from "../../changes/procedure.ts";
 import { readLive } from "../../commands/parts/live.ts";
-import { createStep } from "../../commands/runbooks/parts/step-verbs.ts";
+import { createStep, verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
 import type { Asking } from "../../core/action.ts";
-import { alsoWithoutPlan } from "../../core/also-decided.ts";
 import { mapAt } from "../../core/json.ts";
 import type { Call } from "../../core/kube.ts";
 import { fullName } from "../../core/kube.ts";
@@ -48,7 +48,7 @@ interface Seen {
 
 type Outline = Pick<
   Plan,
-  "title" | "changes" | "risks" | "undo" | "decidedAs" | "alsoDecidedAs" | "sensitive" | "highlights"
+  "title" | "changes" | "risks" | "undo" | "decidedAs" | "alsoDecidedAs" | "typedObjects" | "sensitive" | "highlights"
 >;
 
 export async function rehearseSteps(
@@ -212,7 +212,7 @@ async function risksToday({ planner, asking }: Rehearsal, undo: Invocation): Pro
   return isRefusal(plan) ? [] : plan.risks;
 }
 
-type Changing = Pick<Plan, "changes" | "risks" | "alsoDecidedAs">;
+type Changing = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedObjects">;
 
 /** The policy is asked about the risks that the runbook permits as if the step had them. */
 function changing(
@@ -226,10 +226,20 @@ function changing(
     return { kind, level: "high", says, object: "", catalogued: true };
   });
   const risks = [...plan.risks, ...permitted];
-  const about = aboutPlan({ changes: plan.changes, risks }, whereOf(planner.deps));
-  const asks: StepQuestion = { step: stepTitle(step), verb, verbKind: "change", args, ...about };
-  const alsoDecidedAs = plan.alsoDecidedAs ?? alsoWithoutPlan({ verb, args });
-  const alsoAsks = alsoAsked({ ...plan, alsoDecidedAs }, about).map((one) => ({ ...one, step: asks.step }));
+  const where = whereOf(planner.deps);
+  const about = aboutPlan({ changes: plan.changes, risks }, where);
+  const action = verbOf(planner.deps.verbs, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
+  const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
+  const asks: StepQuestion = {
+    step: stepTitle(step),
+    verb,
+    verbKind: "change",
+    args,
+    ...about,
+    ...(implied.length === 0 ? {} : { implied }),
+  };
+  const others = alsoAsked({ action, invocation: { verb, args } }, plan, about);
+  const alsoAsks = others.map((one) => ({ ...one, step: asks.step, typed: verb }));
   return {
     step: { ...step, risks: about.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
     risks,

@@ -7,6 +7,8 @@ import { type Alert, system } from "./system.ts";
 
 export const alerts = system.read({
   name: "alerts",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Alerts that are firing, the worst first",
   examples: ["alerts", "alerts checkout", "alerts severity=critical namespace=shop"],
   params: { which: optionalAsTyped({ usage: "TEXT", summary: "a word of the alert, or matchers: severity=critical" }) },

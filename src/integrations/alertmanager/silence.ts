@@ -19,6 +19,9 @@ interface Facts {
 
 export const silence = system.change({
   name: "silence",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Notify nobody of some alerts for a time",
   examples: [

@@ -5,6 +5,8 @@ import { system } from "./system.ts";
 
 export const silences = system.read({
   name: "silences",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Silences in force and to come: who, why, until when",
   examples: ["silences"],
   params: {},

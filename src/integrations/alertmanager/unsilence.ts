@@ -10,6 +10,9 @@ const leastMs = 60_000;
 
 export const unsilence = system.change({
   name: "unsilence",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "End a silence before its time",
   examples: ["unsilence 5a1e0c3d", "unsilence 5a1e0c3d because the release is over"],

@@ -6,6 +6,9 @@ import { system } from "./system.ts";
 
 export const call = system.change({
   name: "call",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Send one HTTP request to a configured endpoint",
   examples: ["call POST /cache/flush", example],

@@ -10,6 +10,9 @@ const verifyWithinMs = 10 * 60_000;
 
 export const cancel = system.change({
   name: "workflow cancel",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   summary: "Cancel a run and wait until it has stopped",
   examples: ["workflow cancel 103"],

@@ -13,6 +13,9 @@ import { line, repoParam, runParam, short, showCommand } from "./words.ts";
 
 export const deploy = system.change({
   name: "workflow deploy",
+  intent: "apply",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Request approval for a deployment that waits in GitHub",
   examples: ["workflow deploy 104 production"],

@@ -8,6 +8,10 @@ import { line, repoParam, runParam, short, showCommand } from "./words.ts";
 
 export const rerun = system.change({
   name: "workflow rerun",
+  intent: "run",
+  alsoDecidedAs: ["workflow run"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Run a finished run again, on the same commit",
   examples: ["workflow rerun 102", "workflow rerun 102 --failed"],

@@ -20,6 +20,9 @@ const params = {
 
 export const run = system.change({
   name: "workflow run",
+  intent: "run",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Start a workflow and follow it to its end",
   examples: ["workflow run deploy.yml version=1.4.2", "workflow run deploy.yml --ref main --form"],

@@ -18,6 +18,8 @@ const longestLine = 300;
 
 export const show = system.read({
   name: "workflow show",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "A run's jobs, and the failed step with the end of its log",
   examples: ["workflow show 102"],
   params: { run: runParam, repo: repoParam },

@@ -9,6 +9,8 @@ import { line, readRef, readWorkflow, repoParam, short, showCommand, workflowWor
 
 export const workflows = system.read({
   name: "workflows",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "The newest runs in GitHub Actions",
   examples: ["workflows", "workflows ci.yml --branch main --failed"],
   params: {

@@ -14,6 +14,8 @@ interface Linked extends Dashboard {
 
 export const dashboards = system.read({
   name: "dashboards",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Links to dashboards, filled in for the workload or namespace that the last word names",
   examples: ["dashboards checkout", "dashboards shop", 'dashboards "search latency"'],
   params: {

@@ -29,6 +29,10 @@ interface Written {
 
 export const applyResource = system.change({
   name: "resource apply",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Apply a resource's manifest, and follow its run",
   examples: ["resource apply", "resource apply -w sandbox"],

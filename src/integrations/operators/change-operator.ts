@@ -21,6 +21,10 @@ import { counted, manifestForm, readName } from "./words.ts";
 
 export const applyOperator = system.change({
   name: "operator apply",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Register an operator from its manifest, or change it",
   examples: ["operator apply"],
@@ -63,6 +67,9 @@ export const applyOperator = system.change({
 
 export const deleteOperator = system.change({
   name: "operator delete",
+  intent: "delete",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Delete an operator that has no resources",
   examples: ["operator delete sample"],

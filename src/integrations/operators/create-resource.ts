@@ -34,6 +34,10 @@ const createParams = {
 
 export const createResource = system.change({
   name: "resource create",
+  intent: "apply",
+  alsoDecidedAs: ["apply", "resource apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Create a resource from a form, and follow its run",
   examples: ["resource create sample refunds table=shop.refunds format=csv", "resource create sample"],
@@ -73,6 +77,10 @@ export const createResource = system.change({
 
 export const editResource = system.change({
   name: "resource edit",
+  intent: "apply",
+  alsoDecidedAs: ["apply", "resource apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Change fields of a resource's spec, and follow its new run",
   examples: ["resource edit nightly-orders failWith=", "resource edit nightly-orders"],

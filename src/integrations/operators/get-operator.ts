@@ -13,6 +13,8 @@ import { counted, defaultWorkspace, readName } from "./words.ts";
 
 export const getOperator = system.read({
   name: "operator get",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "List the operators, or show one",
   examples: ["operator get", "operator get sample"],
   params: { name: optionalWordOf({ usage: "NAME", summary: "one operator, with the fields of its types" }, readName) },

@@ -19,6 +19,8 @@ interface All {
 
 export const getResource = system.read({
   name: "resource get",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "List the resources of a workspace, or show one",
   examples: ["resource get -w public", "resource get nightly-orders"],
   params: {

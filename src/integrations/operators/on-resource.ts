@@ -22,6 +22,9 @@ async function runnable(on: Connected, place: Place): Promise<Found | Refusal> {
 
 export const rerunResource = system.change({
   name: "resource rerun",
+  intent: "run",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Run a resource again, with the same spec",
   examples: ["resource rerun nightly-orders", "resource rerun nightly-orders -w public"],
@@ -38,6 +41,9 @@ export const rerunResource = system.change({
 
 export const stopResource = system.change({
   name: "resource stop",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   summary: "Stop the run of a resource",
   examples: ["resource stop backfill"],
@@ -65,6 +71,9 @@ export const stopResource = system.change({
 
 export const deleteResource = system.change({
   name: "resource delete",
+  intent: "delete",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Delete a resource; its run is stopped first",
   examples: ["resource delete daily-customers"],

@@ -32,6 +32,8 @@ const kinds = [
 
 export const metrics = system.read({
   name: "metrics",
+  usableBy: ["agents", "runbooks", "schedules"],
+  shows: [],
   summary: "Show errors, rate, latency, cpu, memory, throttled or restarts of a workload, or any PromQL",
   examples: [
     "metrics errors checkout",

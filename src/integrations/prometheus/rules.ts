@@ -6,6 +6,8 @@ import { system } from "./system.ts";
 
 export const rules = system.read({
   name: "rules",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show alerting and recording rules with their state and errors",
   examples: ["rules", "rules checkout"],
   params: { which: optionalAsTyped({ usage: "TEXT", summary: "a part of a rule's name, group, labels or query" }) },

@@ -8,6 +8,8 @@ const ofOneMost = 3;
 
 export const targets = system.read({
   name: "targets",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Show what Prometheus scrapes, and which targets are down",
   examples: ["targets", "targets --cluster production"],
   params: {},

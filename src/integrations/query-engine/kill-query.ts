@@ -16,6 +16,9 @@ function readId(text: string): string | Refusal {
 
 export const killQuery = system.change({
   name: "kill query",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: true,
   schema: 1,
   summary: "End a running or queued query of Trino or Presto",
   examples: ["kill query 20260105_013000_00001_k7m2q because it blocks the morning reports"],

@@ -6,6 +6,8 @@ import { system } from "./system.ts";
 
 export const queries = system.read({
   name: "queries",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
   summary: "Slow and queued queries of Trino or Presto",
   examples: ["queries", "queries --over 10m", "queries --user dashboards"],
   params: {

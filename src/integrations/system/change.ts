@@ -8,6 +8,7 @@ import type { Manifests } from "../../core/ports/manifests.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import type { Prices } from "../../core/prices.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { ChangeTraits } from "../../core/verb-traits.ts";
 import { type Chosen, chooseInstance, instanceParams } from "./choose.ts";
 
 /** One change, and what people read of it; the seam adds on which server. */
@@ -21,7 +22,7 @@ export interface SystemDraft extends Omit<EffectChange, "kind" | "system"> {
   >;
 }
 
-export interface SystemChange<Port, P extends Params, F> {
+export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
   readonly name: string;
   /** Version of what the verb means. */
   readonly schema: number;

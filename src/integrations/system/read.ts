@@ -5,10 +5,11 @@ import type { Message } from "../../core/message.ts";
 import type { ArgsOf, Params } from "../../core/params.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { ReadTraits } from "../../core/verb-traits.ts";
 import { waitingFor } from "../../core/waiting.ts";
 import { type Chosen, chooseInstance, instanceParams, placesOfInstance } from "./choose.ts";
 
-export interface SystemRead<Port, P extends Params, F> {
+export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly name: string;
   readonly summary: string;
   readonly examples: readonly string[];
@@ -20,12 +21,12 @@ export interface SystemRead<Port, P extends Params, F> {
 
 export function readOf<Port, P extends Params, F>(
   system: { readonly name: string; readonly title: string },
-  verb: SystemRead<Port, P, F>,
+  { params, observe, answer, ...described }: SystemRead<Port, P, F>,
 ): AnyAction {
   const choose = (systems: Systems, args: Chosen) => chooseInstance(system, systems, args);
   const action = defineRead({
-    ...{ name: verb.name, summary: verb.summary, examples: verb.examples },
-    params: { ...verb.params, ...instanceParams(system.title) },
+    ...described,
+    params: { ...params, ...instanceParams(system.title) },
     needs: ["systems"],
     looksAt: async ({ systems }, args) => {
       const on = choose(systems, args as Chosen);
@@ -35,10 +36,10 @@ export function readOf<Port, P extends Params, F>(
       const on = choose(systems, args as Chosen);
       if (isRefusal(on)) return on;
       // The port is what this system's own `open` gave.
-      const facts = await waitingFor(on.title, verb.observe(on.port as Port, args as ArgsOf<P>, asking));
+      const facts = await waitingFor(on.title, observe(on.port as Port, args as ArgsOf<P>, asking));
       return isRefusal(facts) ? facts : { facts, on };
     },
-    answer: ({ facts, on }, args) => verb.answer(facts, args as ArgsOf<P>, on),
+    answer: ({ facts, on }, args) => answer(facts, args as ArgsOf<P>, on),
   });
   return { ...(action as unknown as AnyAction), system: system.name };
 }

@@ -18,6 +18,9 @@ const createdWithinMs = 25 * 3_600_000;
 
 export const createStep = defineChange({
   name: "runbook create",
+  intent: "apply",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Create an object from a runbook's template",
   examples: [],
@@ -75,6 +78,9 @@ export const isJobKind = ({ kind, group }: Kind): boolean => kind === "Job" && g
 
 export const approvalStep = defineChange({
   name: "runbook approval",
+  intent: "other",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Let a run go on",
   examples: [],

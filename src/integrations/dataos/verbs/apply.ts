@@ -17,6 +17,9 @@ import { applyDraft } from "./apply-draft.ts";
 
 const change = system.change({
   name: "dataos apply",
+  intent: "apply",
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
   schema: 1,
   summary: "Create or replace a resource from its manifest",
   examples: ["dataos apply -w public because the new export is ready"],

@@ -13,6 +13,9 @@ export const remove = spelled(
   wanted,
   system.change({
     name: "dataos delete",
+    intent: "delete",
+    usableBy: ["agents", "runbooks", "schedules"],
+    stops: false,
     schema: 1,
     summary: "Delete a resource",
     examples: ["dataos delete -t workflow -w public -n churn-features because it is replaced"],

@@ -28,6 +28,8 @@ export const get = spelled(
   listed,
   system.read({
     name: "dataos get",
+    usableBy: ["runbooks", "schedules"],
+    shows: [],
     summary: "List the resources of a type",
     examples: ["dataos get -t workflow -w public -a", "dataos get -t depot -o finn"],
     params: {
@@ -77,6 +79,8 @@ export const details = spelled(
   { verb: "details" },
   system.read({
     name: "dataos details",
+    usableBy: ["runbooks", "schedules"],
+    shows: [],
     summary: "Show a resource as YAML, without the values of secrets",
     examples: ["dataos details -t cluster -n minerva", 'dataos details -i "orders-nightly | v1 | workflow | public"'],
     params: refParams,

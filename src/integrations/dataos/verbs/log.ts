@@ -18,6 +18,8 @@ export const log = spelled(
   wanted,
   system.read({
     name: "dataos log",
+    usableBy: ["runbooks", "schedules"],
+    shows: [],
     summary: "Show the log of a resource's nodes",
     examples: ["dataos log -t workflow -w public -n orders-nightly", "dataos log -t cluster -n minerva -l 50"],
     params: {

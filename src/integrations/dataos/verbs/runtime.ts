@@ -30,6 +30,8 @@ export const runtime = spelled(
   wanted,
   system.read({
     name: "dataos runtime",
+    usableBy: ["runbooks", "schedules"],
+    shows: [],
     summary: "Show the jobs, the last run and the nodes of a resource",
     examples: ["dataos runtime -t workflow -w public -n orders-nightly"],
     params: { ...refParams, node: nodeParam, yaml: onOff("-y: the nodes as YAML"), details: onOff("-d: the same") },

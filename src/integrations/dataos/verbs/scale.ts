@@ -25,6 +25,9 @@ export const scale = spelled(
   wanted,
   system.change({
     name: "dataos scale",
+    intent: "scale",
+    usableBy: ["agents", "runbooks", "schedules"],
+    stops: false,
     schema: 1,
     summary: "Set the replicas of a query cluster",
     examples: ["dataos scale minerva 4 because the dashboards queue", "dataos scale -w public -n minerva --replicas 1"],

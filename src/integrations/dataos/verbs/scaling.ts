@@ -17,6 +17,9 @@ export const scaling = spelled(
   wanted,
   system.change({
     name: "dataos scaling",
+    intent: "scale",
+    usableBy: ["agents", "runbooks", "schedules"],
+    stops: false,
     schema: 1,
     summary: "Add, change or remove a scaling cron of a query cluster",
     examples: [

@@ -13,6 +13,10 @@ export const schedule = spelled(
   wanted,
   system.change({
     name: "dataos schedule",
+    intent: "apply",
+    alsoDecidedAs: ["dataos run"],
+    usableBy: ["agents", "runbooks", "schedules"],
+    stops: false,
     schema: 1,
     summary: "Set when DataOS runs a workflow",
     examples: [

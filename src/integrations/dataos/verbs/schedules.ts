@@ -11,6 +11,8 @@ import { system } from "../system.ts";
 export const schedules = {
   ...system.read({
     name: "dataos schedules",
+    usableBy: ["runbooks", "schedules"],
+    shows: [],
     summary: "List workflow schedules and cluster crons, with their next times",
     examples: ["dataos schedules -w public"],
     params: { workspace: workspaceParam },

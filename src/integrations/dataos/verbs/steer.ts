@@ -19,7 +19,13 @@ export const stop = steer("stop", "Stop the run of a workflow", "clicks-stream")
 function steer(verb: Steer, summary: string, example: string): AnyAction {
   const wanted = { verb, only: ["workflow"] };
   const action = system.change({
-    ...{ name: `dataos ${verb}`, schema: 1, summary, params: refParams },
+    name: `dataos ${verb}`,
+    intent: verb === "stop" ? "other" : verb,
+    usableBy: ["agents", "runbooks", "schedules"],
+    stops: verb === "stop" || verb === "pause",
+    schema: 1,
+    summary,
+    params: refParams,
     examples: [`dataos ${verb} -t workflow -w public -n ${example} because the source has changed`],
     observe: async (dataos, args, asking) => {
       const one = await found(dataos, args, asking, wanted);

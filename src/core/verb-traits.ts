@@ -1,0 +1,70 @@
+// What each verb must say about itself, because no plan shows it. The policy reads it through `Policy.verbs`.
+
+/** What can give a command besides a person. A verb that does not list one is refused to it. */
+export type Automation = "agents" | "runbooks" | "schedules";
+
+/** The basic verb whose purpose a change serves. `other`: none does. */
+export type Intent =
+  | "apply"
+  | "rollback"
+  | "restart"
+  | "scale"
+  | "set image"
+  | "pause"
+  | "resume"
+  | "delete"
+  | "run"
+  | "cordon"
+  | "grant"
+  | "freeze"
+  | "unfreeze"
+  | "run runbook"
+  | "other";
+
+/** The basic reads of a cluster. */
+export type BasicRead = "status" | "get" | "describe" | "logs" | "events" | "top" | "history";
+
+export interface ChangeTraits {
+  /** Rules and freezes that restrict this verb restrict it too. Rules that allow it do not. */
+  readonly intent: Intent;
+  /** Verbs that a rule must allow as well. A plan can give their arguments, and name more. */
+  readonly alsoDecidedAs?: readonly string[];
+  readonly usableBy: readonly Automation[];
+  /** It stops or takes back running work, so the bot stops watching earlier requests on the same objects. */
+  readonly stops: boolean;
+}
+
+export interface ReadTraits {
+  readonly usableBy: readonly Automation[];
+  /**
+   * The basic reads that show the same: a rule that denies one of them denies this verb there. Empty for a verb about the bot or an
+   * outside system, and for one that asks `checks.denies` about each thing that it shows.
+   */
+  readonly shows: readonly BasicRead[];
+  /** The resources that it shows as `get` does, such as `cronjobs.batch`. Absent: the kinds of its target. */
+  readonly showsKinds?: readonly string[];
+  /** As a change's. */
+  readonly intent?: BasicRead;
+}
+
+/** Only people use these verbs. */
+export interface OwnTraits {
+  /** It stops something, so people outside a private incident may use it on that incident's requests. */
+  readonly stops: boolean;
+}
+
+/** Of a verb of any kind. */
+export interface VerbTraits {
+  readonly intent?: Intent | BasicRead;
+  readonly alsoDecidedAs?: readonly string[];
+  readonly usableBy: readonly Automation[];
+  readonly stops: boolean;
+  readonly shows?: readonly BasicRead[];
+  readonly showsKinds?: readonly string[];
+}
+
+export type TraitsByVerb = Readonly<Record<string, VerbTraits>>;
+
+export function traitsOf(verbs: TraitsByVerb, verb: string): VerbTraits | undefined {
+  return Object.hasOwn(verbs, verb) ? verbs[verb] : undefined;
+}

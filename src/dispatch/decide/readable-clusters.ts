@@ -1,0 +1,89 @@
+// The clusters as a read may use them: what a rule denies to `get`, `describe` or `events` is refused to it as well.
+import { fitsAny } from "../../approvals/glob.ts";
+import { asGet } from "../../approvals/implied.ts";
+import { decidePolicy } from "../../approvals/policy.ts";
+import { placeOf } from "../../changes/object-places.ts";
+import { type Kind, resourceName } from "../../core/kube.ts";
+import type { Person } from "../../core/person.ts";
+import { askerOf, type Implied, type Place, type Policy } from "../../core/policy.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { RecentChange } from "../../core/ports/recent-changes.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../deps.ts";
+
+type Deciding = Pick<Deps, "policy" | "clock">;
+
+/** The refusal, where a rule denies one of these reads. A missing rule denies nothing: the verb that asks has its own. */
+export function deniedRead({ policy, clock }: Deciding, person: Person, reads: readonly Implied[]): Refusal | null {
+  for (const read of reads) {
+    const asked = { who: askerOf(person), risks: [], dryRun: false, now: clock.now() };
+    const decision = decidePolicy(policy(), { ...read, ...asked, verbKind: "read" });
+    if (decision.kind === "deny" && decision.code === "denied-by-policy")
+      return refuse(
+        "cluster-forbids",
+        `The policy rule ${decision.rule} denies “${read.verb}” there.`,
+        `Details: \`/ops can-i ${read.verb}\``,
+      );
+  }
+  return null;
+}
+
+export function readableClusters(deps: Deciding, clusters: Clusters, person: Person): Clusters {
+  if (!mayDenyReads(deps.policy())) return clusters;
+  return {
+    ...clusters,
+    get(name) {
+      const cluster = clusters.get(name);
+      return cluster && readable(cluster, (reads) => deniedRead(deps, person, reads));
+    },
+  };
+}
+
+function mayDenyReads({ rules }: Policy): boolean {
+  return rules.some(
+    ({ effect, match: { verbs, verbKinds } }) =>
+      effect.kind === "deny" &&
+      (verbKinds.length === 0 || verbKinds.includes("read")) &&
+      (verbs.length === 0 || ["get", "describe", "events"].some((verb) => fitsAny(verbs, verb))),
+  );
+}
+
+interface Wanted {
+  readonly kind: Kind;
+  readonly namespace: string | null;
+  /** Absent: all of the kind. */
+  readonly name?: string;
+}
+
+function readable(cluster: Cluster, denied: (reads: readonly Implied[]) => Refusal | null): Cluster {
+  const { name: clusterName, environment } = cluster.info;
+  const check = ({ kind, namespace, name = "" }: Wanted): Refusal | null => {
+    const object = { cluster: clusterName, kind, namespace, name, uid: "" };
+    const place: Place = { ...placeOf(object), environment, labels: {}, labelsKnown: false };
+    const asEvents = kind.kind === "Event" ? [{ verb: "events", args: {}, places: [place] }] : [];
+    return denied([...asGet(place, [resourceName(object)]), ...asEvents]);
+  };
+  const guarded = (reads: Cluster["shared"]): Omit<Cluster["shared"], "logs"> => ({
+    read: async (object) => check(object) ?? reads.read(object),
+    list: async (query) => check(query) ?? reads.list(query),
+    table: async (query) => check(query) ?? reads.table(query),
+  });
+  const isShown = async ({ kind, namespace, name }: RecentChange): Promise<boolean> => {
+    // Helm keeps its releases in Secrets.
+    const known = await cluster.kindOf(kind === "HelmRelease" ? "secrets" : kind);
+    return !isRefusal(known) && check({ kind: known, namespace: namespace || null, name }) === null;
+  };
+  return {
+    ...cluster,
+    ...guarded(cluster),
+    shared: { ...cluster.shared, ...guarded(cluster.shared) },
+    async changes(query) {
+      const seen = await cluster.changes(query);
+      if (isRefusal(seen)) return seen;
+      const shown = await Promise.all(seen.changes.map(isShown));
+      const changes = seen.changes.filter((_, index) => shown[index]);
+      const hidden = changes.length === shown.length ? [] : ["what the policy denies you"];
+      return { ...seen, changes, hidden: [...seen.hidden, ...hidden] };
+    },
+  };
+}

@@ -1,0 +1,37 @@
+// Finds the container images that an object names, in pod templates and in custom resources.
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json.ts";
+
+/** As they are typed after `set image`: `NAME=IMAGE`, with `*` where no container is named. */
+export function imagesIn(object: JsonObject): readonly string[] {
+  return [...new Set(below(object.spec, "spec"))];
+}
+
+function below(value: Json | undefined, key: string): readonly string[] {
+  if (Array.isArray(value)) return listAt(value).flatMap((item) => below(item, key));
+  if (!isJsonObject(value)) return [];
+  return [...named(value, key), ...Object.entries(value).flatMap(([inner, child]) => below(child, inner))];
+}
+
+function named(map: JsonObject, key: string): readonly string[] {
+  const name = textAt(map, "name");
+  const container = /containers$/i.test(key) ? name : key === "driver" || key === "executor" ? key : "*";
+  const images = [
+    textAt(map, "image"),
+    // CloudNativePG.
+    textAt(map, "imageName"),
+    // Helm values, in a HelmRelease or an Application.
+    key === "image" ? joined(textAt(map, "repository"), map.tag, map.digest) : "",
+    key === "parameters" && /(^|\.)image\.tag$/.test(name) ? joined("", map.value) : "",
+    key === "parameters" && /(^|\.)image(\.repository)?$/.test(name) ? textAt(map, "value") : "",
+    // Kustomize, as Flux and as Argo CD write it.
+    key === "images" ? joined(textAt(map, "newName") || name, map.newTag, map.digest) : "",
+    ...listAt(map, "images").map((one) => textAt(one).replace(/^.*=/, "")),
+  ];
+  return images.filter((image) => image !== "").map((image) => `${container}=${image}`);
+}
+
+function joined(repository: string, tag: Json | undefined, digest?: Json): string {
+  const part = (sign: string, value: Json | undefined) =>
+    (typeof value === "string" && value !== "") || typeof value === "number" ? `${sign}${value}` : "";
+  return `${repository}${part(":", tag)}${part("@", digest)}`;
+}
