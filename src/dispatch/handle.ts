@@ -26,6 +26,7 @@ import type { PlaceContext } from "./parse/resolve.ts";
 import { respelled } from "./parse/respell.ts";
 import { only } from "./plan/prepare.ts";
 import { questionOfOwn } from "./plan/question.ts";
+import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/words.ts";
 import type { PersonRate } from "./rate.ts";
@@ -118,7 +119,10 @@ export async function replyAs(
   if (withDocument.kind !== "parsed") return withDocument;
   const ports = handling.portsFor(person, parsed.action);
   const settled = settle(withDocument.parsed, asking);
-  const invoked = isRefusal(settled) ? settled : await invokeTyped(ports.clusters, settled, context);
+  if (isRefusal(settled)) return recordedRefusal(handling, parsed, where, settled);
+  const invoked = await (settled.action.name === "can-i"
+    ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
+    : invokeTyped(ports.clusters, settled, context));
   if (isRefusal(invoked)) return recordedRefusal(handling, parsed, where, invoked);
   const understood = { input, person, ports, parsed: withDocument.parsed, invoked, asking, context };
   switch (parsed.action.kind) {

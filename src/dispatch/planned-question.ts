@@ -3,11 +3,15 @@ import type { Asking } from "../core/action.ts";
 import { newRequestId } from "../core/ids.ts";
 import { exactName } from "../core/kube.ts";
 import type { Question } from "../core/policy.ts";
+import type { Clusters } from "../core/ports/clusters.ts";
 import type { Wondered } from "../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { rolloutResource } from "../kubernetes/argo-rollout.ts";
 import { whyNeverLet } from "./decide/never-let.ts";
 import type { Executing } from "./execute/executing.ts";
-import { parse } from "./parse/parse.ts";
+import { type Invoked, invoke } from "./parse/invoke.ts";
+import { type Parsed, parse, type Verbs } from "./parse/parse.ts";
+import type { PlaceContext } from "./parse/resolve.ts";
 import { questionAbout } from "./plan/question.ts";
 import { invokeTyped, planTyped } from "./rollback-way.ts";
 
@@ -29,4 +33,21 @@ export async function plannedQuestion(
   const occasion = { asking: { ...asking, requestId: newRequestId(deps.random) }, digestKey: "can-i" };
   const { invoked, plan } = await planTyped(planner, typed, occasion);
   return isRefusal(plan) ? null : questionAbout(deps, invoked, plan, { person, now, dryRun: false });
+}
+
+/** `can-i sync website` means the app, as `sync website` does: the target is looked for among that verb's kinds first. */
+export async function invokeCanI(
+  verbs: Verbs,
+  clusters: Clusters,
+  { parsed, context }: { readonly parsed: Parsed; readonly context: PlaceContext },
+): Promise<Invoked | Refusal> {
+  const { action, typed } = parsed;
+  const word = (typed.waiting ?? typed.verb)?.toLowerCase();
+  const asked = [...verbs.values()].find(({ name }) => name.replaceAll(" ", "-") === word);
+  const [own, theirs] = [action.params.target, asked?.params.target?.target];
+  if (own?.target === undefined || theirs === undefined) return invoke(clusters, parsed, context);
+  const otherwise = theirs.otherwise ?? (asked?.name === "rollback" ? [rolloutResource] : []);
+  const params = { ...action.params, target: { ...own, target: { ...own.target, kinds: theirs.kinds, otherwise } } };
+  const found = await invoke(clusters, { ...parsed, action: { ...action, params } }, context);
+  return isRefusal(found) && found.code !== "ambiguous-target" ? invoke(clusters, parsed, context) : found;
 }

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { shows } from "../../src/approvals/assured.ts";
-import { waysToCast } from "../../src/approvals/casting.ts";
 import { standingOf } from "../../src/approvals/events.ts";
 import { step } from "../../src/approvals/life.ts";
 import { openRequest } from "../../src/approvals/open-request.ts";
@@ -62,11 +61,12 @@ for (const [what, one, other] of cases)
 
 test("rules whose sign-ins exclude each other can be asked for together: each has voters of its own", () => {
   const requirement = stricter(cases[0][1], cases[0][2]);
-  const people = everyone.map(({ human, groups }) => ({
-    human,
-    groups: waysToCast(requirement).flatMap(({ as }) => as(groups)),
-  }));
-  assert.equal(codeOf(openRequest(makeOpening(requirement, everyone, { people }))), "not refused");
+  assert.equal(codeOf(openRequest(makeOpening(requirement, everyone))), "not refused");
+});
+
+test("a rule that asks for a fresh sign-in beside one that does not leaves the request possible, if its people are there", () => {
+  const opened = (group) => codeOf(openRequest(makeOpening(stricter(asking("platform"), asking(group, {})), everyone)));
+  assert.deepEqual([opened("leads"), opened("nobody")], ["not refused", "unreachable-quorum"]);
 });
 
 test("one rule alone is not met by less than it asks for", () => {

@@ -29,9 +29,12 @@ const verbs = [
   "pause",
   "unlink",
   "cancel",
-  "unlink",
   "policy apply",
-  "unlink",
+  "resume",
+  "abort",
+  "undo",
+  "helm rollback",
+  "quarantine",
 ];
 
 const changing = verbs.filter((verb) => verb !== "get");

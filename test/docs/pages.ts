@@ -105,9 +105,24 @@ function verbLines(entry: VerbEntry): readonly string[] {
     "",
     ...entry.flags.map((flag) => `- \`--${flag.name}${flag.usage === "" ? "" : ` ${flag.usage}`}\`: ${flag.summary}`),
     ...(entry.flags.length > 0 ? [""] : []),
+    ...traitLines(entry.name),
     `For example: ${entry.examples.map((example) => `\`${example}\``).join(", ")}.`,
     "",
   ];
+}
+
+/** What the policy knows of a verb besides its name. */
+function traitLines(verb: string): readonly string[] {
+  const { intent, alsoDecidedAs = [], shows = [], usableBy, kind } = verbs.get(verb);
+  const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(" and ");
+  const like = [intent ?? verb, ...shows].filter((name) => ![verb, "other", ...alsoDecidedAs].includes(name));
+  const notFor = ["agents", "runbooks", "schedules"].filter((one) => !usableBy.includes(one));
+  const says = [
+    ...(like.length === 0 ? [] : [`Restricted like ${listed(like)}.`]),
+    ...(alsoDecidedAs.length === 0 ? [] : [`A rule must also allow ${listed(alsoDecidedAs)}.`]),
+    ...(kind === "change" && notFor.length > 0 ? [`Not for ${notFor.join(", ")}.`] : []),
+  ];
+  return says.length === 0 ? [] : [says.join(" "), ""];
 }
 
 function cliPage(): string {

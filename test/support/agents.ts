@@ -26,6 +26,8 @@ const users = [ana, ben, chloe, dev, eve, finn];
 export interface AgentTownOptions extends Pick<TownOptions, "config" | "podReadyMs" | "program"> {
   /** Member ids of those who have not typed `/ops login`. */
   readonly unlinked?: readonly string[];
+  /** Before the bot starts. */
+  readonly seed?: (town: Town) => Promise<void>;
   /** For each start of the bot, such as its clock. */
   readonly bot?: Parameters<Town["startBot"]>[0];
 }
@@ -74,6 +76,7 @@ export async function startAgentTown(t: Ending, options: AgentTownOptions = {}):
   if (access.roles.length === 0)
     town.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: access.namespace } });
   for (const object of signInRights(DEMO_BOT, access)) town.cluster.objects.put(object);
+  await options.seed?.(town);
   await link(town, { issuer: idp.issuer, who: users.filter((user) => !unlinked.includes(user)) });
   await town.startBot(bot);
   const baseUrl = originOf(addresses.botPort);

@@ -25,7 +25,7 @@ export const suspend = defineChange({
   intent: "pause",
   alsoDecidedAs: ["apply"],
   usableBy: ["agents", "runbooks", "schedules"],
-  stops: true,
+  stops: false,
   schema: 1,
   // The end reads the app, also when the requester has lost their own rights.
   access: onApps("get", "patch"),

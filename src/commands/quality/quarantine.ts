@@ -24,7 +24,7 @@ export const quarantine = defineChange({
   name: "quarantine",
   intent: "apply",
   usableBy: ["agents", "runbooks", "schedules"],
-  stops: true,
+  stops: false,
   schema: 1,
   access: patchCronJobs,
   summary: "Close a dataset's gate and hold the CronJobs that read it",

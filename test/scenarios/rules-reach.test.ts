@@ -1,0 +1,135 @@
+// Rules on the whole demo: reads are held by the rules on what they show, `can-i` answers as the command does, and the example's
+// emergency ways work on a workload that Argo CD owns.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { parse } from "yaml";
+import { verbs } from "../../src/commands/index.ts";
+import { breakGlass } from "../support/glass.ts";
+import { ask, cardSays, idOf, tell, tellOnce } from "../support/talk.ts";
+import { ana, ben, chloe, dev, finn } from "../support/town.ts";
+import { sharedWholeDemo } from "../support/whole-demo.ts";
+
+const example = parse(readFileSync("countersign.example.yaml", "utf8"));
+const ofExample = (name) => example.policy.rules.find((rule) => rule.name === name);
+const [yearEnd] = example.policy.freezes;
+const always = { days: ["mon", "tue", "wed", "thu", "fri", "sat", "sun"], from: "00:00", until: "24:00" };
+const basicReads = ["status", "get", "describe", "logs", "events", "top", "history", "diff"];
+
+const town = await sharedWholeDemo((config) => ({
+  ...config,
+  limits: { commandsPerMinute: 1000 },
+  breakglass: { ...example.breakglass, notifyChannels: "#general" },
+  policy: {
+    rules: [
+      { name: "reads", when: { actions: ["read", "own"] }, allow: true },
+      { name: "systems", when: { system: "*", actions: ["read", "change"] }, allow: true },
+      ...["production-changes", "undo-quickly"].map(ofExample),
+      { name: "blind", when: { verbs: basicReads, subjects: dev, environments: "production" }, deny: "Not for Dev." },
+      {
+        name: "no-secrets",
+        when: { verbs: ["get", "describe"], kinds: "secret", subjects: chloe },
+        deny: "No Secrets.",
+      },
+      { name: "no-shop", when: { actions: "read", namespaces: "shop", subjects: ben }, deny: "Not in shop." },
+      { name: "no-workflows", when: { verbs: "workflow run" }, deny: "No workflows." },
+      { name: "database", when: { verbs: "delete", names: "postgres-*" }, deny: "Not the database." },
+      { name: "marketing", when: { verbs: "sync", namespaces: "marketing", subjects: ben }, deny: "Not marketing." },
+    ],
+    freezes: [{ name: "year-end", when: { ...yearEnd.when, subjects: finn }, weekly: always, reason: yearEnd.reason }],
+  },
+}));
+
+test("Guarantee (policy): whoever is denied the basic reads of a cluster gets its content by no other read", async () => {
+  const reading = [...verbs.values()].filter(
+    ({ kind, needs, system }) => kind === "read" && needs.includes("clusters") && !system,
+  );
+  const answered = [];
+  for (const { name, examples } of reading.filter((one) => !basicReads.includes(one.name))) {
+    const answers = [];
+    for (const text of examples) answers.push(await tell(town, dev, text.replace(/ --share| --digest/, "")));
+    const isHeld = (answer) => /Not for Dev|rule blind/.test(answer);
+    if (!answers.some(isHeld) || answers.some((one) => !isHeld(one) && !one.includes("⛔")))
+      answered.push(`${name}: ${answers.join("\n").slice(0, 300)}`);
+  }
+  assert.deepEqual(answered, []);
+});
+
+test("`changes` leaves out the Secrets that a rule keeps from somebody, and says so", async () => {
+  town.cluster.objects.put({ apiVersion: "v1", kind: "Secret", metadata: { name: "signing-key", namespace: "shop" } });
+  town.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "banner", namespace: "shop" } });
+  const apiGroup = "rbac.authorization.k8s.io";
+  const apiVersion = `${apiGroup}/v1`;
+  const metadata = { name: "secret-names" };
+  town.cluster.objects.put({
+    apiVersion,
+    kind: "ClusterRole",
+    metadata,
+    rules: [{ apiGroups: [""], resources: ["secrets"], verbs: ["list", "watch"] }],
+  });
+  town.cluster.objects.put({
+    apiVersion,
+    kind: "ClusterRoleBinding",
+    metadata,
+    roleRef: { apiGroup, kind: "ClusterRole", name: metadata.name },
+    subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
+  });
+  assert.match(await tellOnce(town, ana, "changes shop", /^(?![\s\S]*signing-key)/), /signing-key/);
+  const answer = await tell(town, chloe, "changes shop");
+  assert.match(answer, /banner.*what the policy denies you/s);
+  assert.doesNotMatch(answer, /signing-key/);
+  assert.doesNotMatch(await tell(town, chloe, "diagnose shop"), /No Secrets/);
+});
+
+for (const [user, question, command, reason] of [
+  [ana, "workflow-rerun", "workflow rerun 102", /No workflows/],
+  [ana, "drain node-2", "drain node-2 --delete-emptydir-data", /counts as “delete” here. Not the database/],
+  [ben, "sync website", "sync website", /Not marketing/],
+  [finn, "run data/cronjob/nightly-load", "run data/cronjob/nightly-load", /No releases/],
+  [finn, "promote recommender", "promote releases/recommender --full", /No releases/],
+  [finn, "sync website", "sync website", /No releases/],
+])
+  test(`can-i refuses ${command} as the command is refused: ${reason.source}`, async () => {
+    assert.match(await tell(town, user, `${command} because a test`), reason);
+    assert.match(await tell(town, user, `can-i ${question}`), new RegExp(`No: .*${reason.source}`));
+  });
+
+test("can-i knows which reads an agent has", async () => {
+  assert.match(await tell(town, ana, "can-i rollouts --agent claude-code"), /No: An agent can't use “rollouts”/);
+  assert.match(await tell(town, ana, "can-i diagnose --agent claude-code"), /Yes/);
+});
+
+test("under the example's freeze an owned workload goes back with one approval, and data can be held", async () => {
+  for (const target of ["shop/checkout", "marketing/website", "releases/rollout/recommender"]) {
+    const answer = await tell(town, finn, `rollback ${target} --dry-run`);
+    assert.match(answer, /It would need 1 (approval )?(of|from) platform or payments-leads \(rule undo-quickly\)/);
+    assert.doesNotMatch(answer, /stops it now|Only the workload/);
+  }
+  assert.doesNotMatch(await tell(town, finn, "quarantine reporting/orders --dry-run"), /stops it now|⛔/);
+});
+
+test("Guarantee (emergencies): break-glass for `rollback` reaches a rollback through Argo CD, and no typed `sync`", async () => {
+  const sync = await ask(town, chloe, "sync website because a test");
+  assert.match(
+    await tell(town, ana, `breakglass ${idOf(sync)} because it is down`),
+    /does not allow break-glass for this/,
+  );
+  const card = await ask(town, ana, "rollback marketing/website because it is down");
+  assert.match(card.text, /by sync/);
+  assert.match(await breakGlass(town, ana, { id: idOf(card), target: "website" }), /starts without/);
+  await cardSays(town, card, /is done and verified/);
+});
+
+test("an incident shows nobody what the bot read where they are denied reads", async () => {
+  await tell(town, ana, "incident checkout fails --on shop/checkout");
+  const cause = /Likely cause:\s+(.{20})/.exec(
+    await tellOnce(town, ana, "incident show inc-1", /^(?![\s\S]*Likely cause)/),
+  )?.[1];
+  assert.ok(cause !== undefined);
+  for (const verb of ["show", "timeline"]) {
+    const answer = await tell(town, ben, `incident ${verb} inc-1`);
+    assert.match(answer, /Left out: the policy denies you reads there/);
+    assert.ok(!answer.includes(cause), answer);
+  }
+  assert.match(await tell(town, ben, "incident report inc-1"), /quotes reads that the policy denies you/);
+});
