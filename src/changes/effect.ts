@@ -7,6 +7,7 @@ import type { EffectChange, Goal, PlannedChange } from "../core/plan.ts";
 import { isStatement } from "../core/statement.ts";
 import { visible } from "../core/visible.ts";
 import { tagOf } from "../kubernetes/redact.ts";
+import { redactSide } from "../kubernetes/redact-diff.ts";
 import { textDiff } from "../kubernetes/text-diff.ts";
 import { membershipView } from "./membership.ts";
 import { statementView } from "./statement.ts";
@@ -30,7 +31,8 @@ export function effectView(change: EffectChange): EffectView {
   const { unshown, ...shown } = change;
   const { system, effect, on, input, before, turn, counts } = shown;
   const name = visible(`${effect} of ${on} on ${system}`);
-  const lines = (told: typeof valueText) => linesOf(change, told);
+  const sides = () => ({ input: redactSide(name, input), before: redactSide(name, before) });
+  const lines = (told: typeof valueText) => linesOf(sides(), told);
   return {
     ...{ name, exactName: name, recorded: name, typed: on, sends: name, holdsSecrets: false },
     // Whatever is done to one thing there goes in turn.
@@ -39,7 +41,7 @@ export function effectView(change: EffectChange): EffectView {
     card: () => ({ kind: "lines", title: `+ ${name}`, lines: lines(valueText) }),
     diff: () => textDiff(name, isJsonObject(before) || before === null ? before : { before }, input),
     text: () => [name, ...lines(briefValue).map((line) => `  ${line}`)].join("\n"),
-    json: () => shown,
+    json: () => ({ ...shown, ...sides() }),
     lines: () => lines(briefValue),
     // Lines are cut where values are long.
     call: () => ({ content: { input, before }, says: name }),
@@ -70,7 +72,7 @@ export function effectView(change: EffectChange): EffectView {
 }
 
 /** Every value that is sent, with what it was; then what else is known of how it was. */
-function linesOf({ input, before }: EffectChange, told: typeof valueText): readonly string[] {
+function linesOf({ input, before }: Pick<EffectChange, "input" | "before">, told: typeof valueText): readonly string[] {
   const was = isJsonObject(before) ? before : {};
   const sent = Object.entries(input).map(([key, value]) => {
     const old = was[key];

@@ -3,7 +3,7 @@ import { fullName } from "../core/kube.ts";
 import type { PreviewedChange } from "../core/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { sidesOf } from "../kubernetes/left-out.ts";
-import { textDiff } from "../kubernetes/text-diff.ts";
+import { exactDiff } from "../kubernetes/text-diff.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
 import type { ChangeView, Told } from "./view.ts";
@@ -19,7 +19,7 @@ export function objectView(change: PreviewedChange): ChangeView {
   };
   const diff = () => {
     const { before, after } = sidesOf(change);
-    return textDiff(name, before, after);
+    return exactDiff(name, before, after);
   };
   return {
     ...{ name, exactName, recorded: name, lock: name, typed: object.name, diff },

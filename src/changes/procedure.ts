@@ -1,15 +1,15 @@
 // The start of a runbook or a schedule, as people, the policy and the digest see it.
 
 import { shortDigest } from "../core/digest.ts";
-import type { JsonObject } from "../core/json.ts";
+import { type Json, type JsonObject, mapAt } from "../core/json.ts";
 import type { Part, Text } from "../core/message.ts";
 import { time } from "../core/message.ts";
 import { durationText } from "../core/params.ts";
 import { plainTime } from "../core/plain-text.ts";
 import type { Place } from "../core/policy.ts";
 import type { ApprovedStep, ProcedureChange, Repeat, Step } from "../core/procedure.ts";
-import { redact } from "../core/secrets.ts";
 import { visible } from "../core/visible.ts";
+import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
 import type { ChangeView } from "./view.ts";
 
 /** So many steps are read on a phone; the attached file has all. */
@@ -21,7 +21,8 @@ export function procedureView(change: ProcedureChange): ChangeView {
     repeat === null
       ? `runbook ${runbook?.name ?? `“${visible(change.title)}”`}`
       : `schedule of ${visible(repeat.command)}`;
-  const text = () => [...headLines(change), ...steps.flatMap(stepInFull), ""].join("\n");
+  const shown = () => withoutSecrets(change);
+  const text = () => [...headLines(shown()), ...shown().steps.flatMap(stepInFull), ""].join("\n");
   return {
     ...{
       name,
@@ -31,12 +32,12 @@ export function procedureView(change: ProcedureChange): ChangeView {
       typed: runbook?.name ?? (repeat === null ? "runbook" : "schedule"),
       holdsSecrets: false,
     },
-    card: () => ({ kind: "parts", parts: procedureParts(change) }),
+    card: () => ({ kind: "parts", parts: procedureParts(shown()) }),
     diff: text,
     text,
-    json: () => approvedOf(change),
+    json: () => approvedOf(shown()),
     lines: () => [
-      ...headLines(change),
+      ...headLines(shown()),
       ...steps.map((step) => `${stepTitle(step)}: ${[step.says, ...step.reach, ...step.risks].join(", ")}`),
     ],
     call: () => ({ content: approvedOf(change), says: name }),
@@ -44,6 +45,21 @@ export function procedureView(change: ProcedureChange): ChangeView {
     content: () => approvedOf(change),
     risks: () => [],
   };
+}
+
+function withoutSecrets(change: ProcedureChange): ProcedureChange {
+  const steps = change.steps.map((step): ApprovedStep => {
+    if (step.work.kind !== "command") return step;
+    const { command } = step.work;
+    const { manifest, ...others } = command.typed;
+    const shown =
+      manifest === undefined
+        ? {}
+        : { manifest: JSON.stringify(redactManifest("runbook", mapAt(JSON.parse(manifest) as Json))) };
+    const typed = { ...redactSide("runbook", others), ...shown };
+    return { ...step, work: { ...step.work, command: { ...command, typed } } };
+  });
+  return { ...change, values: redactSide("runbook", change.values), steps };
 }
 
 /** Not what the steps would do today, nor whether a disruption budget has room just now: these change by themselves. */
@@ -86,7 +102,7 @@ function stepInFull(step: ApprovedStep, position: number): readonly string[] {
     `timeout: ${durationText(step.timeoutMs)}, on failure: ${step.onFailure}`,
     ...step.reach.map((one) => `may change: ${one}`),
     ...(step.risks.length === 0 ? [] : [`permitted risks: ${step.risks.join(", ")}`]),
-    ...(manifest === undefined ? [] : redact(JSON.stringify(JSON.parse(manifest), null, 2)).split("\n")),
+    ...(manifest === undefined ? [] : JSON.stringify(JSON.parse(manifest), null, 2).split("\n")),
   ];
   return ["", ...stepLines(step, position), ...details.map((line) => `   ${visible(line)}`)];
 }

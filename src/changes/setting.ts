@@ -2,12 +2,13 @@
 
 import { digestOf } from "../core/digest.ts";
 import { isHalt } from "../core/halt.ts";
-import { isJsonObject, type Json, type JsonObject, numberAt } from "../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../core/json.ts";
 import { type Part, time } from "../core/message.ts";
 import type { SettingChange } from "../core/plan.ts";
 import type { RiskFact } from "../core/risk.ts";
 import { visible } from "../core/visible.ts";
-import { textDiff } from "../kubernetes/text-diff.ts";
+import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
+import { exactDiff } from "../kubernetes/text-diff.ts";
 import type { ChangeView } from "./view.ts";
 import { moreInDiff } from "./words.ts";
 
@@ -21,7 +22,7 @@ export function settingView(change: SettingChange): ChangeView {
     card: () => ({ kind: "parts", parts: partsOf(change) }),
     diff: () => (isSwitch ? "" : settingDiff(change)),
     text: () => `${name}: ${after === null ? "off" : "on"}`,
-    json: () => ({ ...change }),
+    json: () => ({ ...change, before: shownSetting(before), after: shownSetting(after) }),
     lines: () => (isSwitch ? [] : [`becomes ${digestOf(after)}`]),
     call: () => null,
     places: () => [],
@@ -57,13 +58,19 @@ const settingLinesShown = 40;
 
 /** As YAML, line by line; "" when nothing changes. */
 function settingDiff({ setting, before, after }: SettingChange): string {
-  return textDiff(setting, settingText(before), settingText(after));
+  return exactDiff(setting, settingText(before), settingText(after));
 }
 
 /** Of a policy, the sections of the file; its digest is the plan's business. */
 function settingText(value: Json): JsonObject | null {
   if (!isJsonObject(value)) return value === null ? null : { value };
-  return isJsonObject(value.source) ? value.source : value;
+  const shown = mapAt(shownSetting(value));
+  return isJsonObject(shown.source) ? shown.source : shown;
+}
+
+function shownSetting(value: Json): Json {
+  const source = at(value, "source");
+  return isJsonObject(source) ? { ...mapAt(value), source: withoutRunbookSecrets(source) } : value;
 }
 
 /** What else is set is told by the verb, which knows what it means. */

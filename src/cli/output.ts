@@ -1,19 +1,21 @@
 // What the command line prints.
 import type { Refusal } from "../core/refusal.ts";
+import { redact, redactJson } from "../core/secrets.ts";
 
 export function problem(message: string, hint: string): string {
-  return `${message}\n${hint}\n`;
+  return redact(`${message}\n${hint}\n`);
 }
 
 export function refusalText(refusal: Refusal): string {
   const choices = (refusal.choices ?? []).map((choice) => `  ${choice.label}`).join("\n");
-  return `${refusal.message}\n${refusal.hint}\n${choices === "" ? "" : `${choices}\n`}`;
+  return redact(`${refusal.message}\n${refusal.hint}\n${choices === "" ? "" : `${choices}\n`}`);
 }
 
 /** Prints it as a terminal or a machine reads it, and gives the exit status back. */
 export function refused(refusal: Refusal, isJson: boolean, code: 1 | 2): number {
   const { code: name, message, hint } = refusal;
-  if (isJson) process.stdout.write(`${JSON.stringify({ refusal: { code: name, message, hint } }, null, 2)}\n`);
+  if (isJson)
+    process.stdout.write(`${JSON.stringify(redactJson({ refusal: { code: name, message, hint } }), null, 2)}\n`);
   else process.stderr.write(refusalText(refusal));
   return code;
 }

@@ -1,6 +1,8 @@
 // `countersign plan`: what the same words in Slack would ask for, on a terminal or in CI.
+
 import { verbs } from "../commands/index.ts";
 import { isRefusal } from "../core/refusal.ts";
+import { redact, redactJson } from "../core/secrets.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
@@ -31,6 +33,8 @@ export const plan: CliRun = async (argv, env) => {
     groups: groups.value?.split(",").filter((name) => name !== "") ?? null,
   });
   if (isRefusal(made)) return refused(made, json.on, 1);
-  process.stdout.write(json.on ? `${JSON.stringify(asPlanJson(made), null, 2)}\n` : planLines(made));
+  process.stdout.write(
+    json.on ? `${JSON.stringify(redactJson(asPlanJson(made)), null, 2)}\n` : redact(planLines(made)),
+  );
   return made.decision.kind === "deny" ? 1 : 0;
 };

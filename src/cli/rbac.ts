@@ -12,7 +12,7 @@ import { enforcementObjects } from "../kubernetes/enforcement.ts";
 import { type BotAccount, type ListedKind, type RbacInput, rbacObjects } from "../kubernetes/rbac.ts";
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";
-import { yamlText } from "../kubernetes/yaml-text.ts";
+import { exactYaml } from "../kubernetes/yaml-text.ts";
 import { readVersion } from "../version.ts";
 import type { CliRun } from "./commands.ts";
 import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac-enforce.ts";
@@ -80,7 +80,7 @@ export const rbac: CliRun = async (argv, env) => {
 };
 
 function print(head: string, objects: readonly JsonObject[]): void {
-  process.stdout.write(`${head}${objects.map((object) => yamlText(object)).join("---\n")}`);
+  process.stdout.write(`${head}${objects.map((object) => exactYaml(object)).join("---\n")}`);
 }
 
 function accountsHeading({ name }: ClusterConfig, accounts: readonly AccountConfig[]): string {

@@ -1,6 +1,7 @@
 // The configuration's YAML text: parsed strictly, with the line of every path.
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import type { Json } from "../core/json.ts";
+import { withoutSecretsOf } from "../core/secrets.ts";
 import { type NoText, writtenText } from "../core/written.ts";
 import { causeNear, type Found } from "../core/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
@@ -44,11 +45,11 @@ function parsed(text: string): ConfigDocument {
     return {
       path: [],
       line: cause === null ? line : cause.line + 1,
-      says: `This is not YAML that can be read in one way: ${says}`,
+      says: `This is not YAML that can be read in one way: ${withoutSecretsOf(text, says)}`,
     };
   });
   const root = document.contents;
-  return { value: jsonOf(document, problems), lineOf: (path) => lineAt(offsetOf(root, path)), problems };
+  return { value: jsonOf(document, text, problems), lineOf: (path) => lineAt(offsetOf(root, path)), problems };
 }
 
 function barePlaceholder(text: string): Found | null {
@@ -57,12 +58,20 @@ function barePlaceholder(text: string): Found | null {
   return { says: `${placeholder} stands without quotes`, hint: "Put the whole text that holds it in double quotes." };
 }
 
-function jsonOf(document: ReturnType<typeof parseDocument>, problems: (Problem & { readonly line: number })[]): Json {
+function jsonOf(
+  document: ReturnType<typeof parseDocument>,
+  text: string,
+  problems: (Problem & { readonly line: number })[],
+): Json {
   if (problems.length > 0) return null;
   try {
     return document.toJS({ maxAliasCount: 100 }) as Json;
   } catch (error) {
-    problems.push({ path: [], line: 1, says: `Its aliases cannot be resolved: ${String(error)}.` });
+    problems.push({
+      path: [],
+      line: 1,
+      says: `Its aliases cannot be resolved: ${withoutSecretsOf(text, String(error))}.`,
+    });
     return null;
   }
 }

@@ -1,4 +1,8 @@
 // What is wrong with a configuration: where, what came, and what would be right.
+import type { Json } from "../core/json.ts";
+import { maskFields } from "../core/secret-fields.ts";
+import { isHarmless, isPlainName, isSecretName } from "../core/secret-names.ts";
+import { redact } from "../core/secrets.ts";
 import type { Problem } from "../core/settings.ts";
 
 export type { Problem };
@@ -31,7 +35,7 @@ export function errorsAt(
   file: string,
   problems: readonly (Problem & { readonly line?: number })[],
 ): ConfigErrors {
-  const errors = problems.map(({ path, says, came, line }) => ({
+  const errors = problems.map(withoutSecret).map(({ path, says, came, line }) => ({
     file,
     line: line ?? lineOf(path),
     path: pathText(path),
@@ -39,6 +43,16 @@ export function errorsAt(
     says,
   }));
   return { kind: "config-errors", errors: errors.sort((a, b) => a.line - b.line) };
+}
+
+/** People paste a token where the name of its variable belongs, and write passwords into URLs. */
+function withoutSecret<P extends Problem>(problem: P): P {
+  const { path, says, came = "" } = problem;
+  const key = String(path.at(-1) ?? "").replace(/(?:Env|File)$/, "");
+  const value = came.replace(/^"|["…]$/g, "");
+  const isSecret = isSecretName(key) && !isPlainName(value) && !isHarmless(value);
+  if (isSecret) return { ...problem, says: redact(says.replaceAll(value, "***")), came: "***" };
+  return { ...problem, says: redact(says), came: redact(came) };
 }
 
 /** One line per error, as compilers print them, so that editors and terminals can jump to it. */
@@ -52,6 +66,7 @@ export function errorText({ file, line, path, says }: ConfigError): string {
 
 /** The value as JSON, at most 80 characters of it. */
 export function shown(value: unknown): string {
-  const text = JSON.stringify(value) ?? "nothing";
+  // Masked before it is cut: half a secret has no shape.
+  const text = value === undefined ? "nothing" : JSON.stringify(maskFields(value as Json, () => "***"));
   return text.length > 80 ? `${text.slice(0, 79)}…` : text;
 }

@@ -1,98 +1,43 @@
-// What has the shape of a secret, and its removal from any text that leaves the process or is kept.
-import { RE2JS } from "re2js";
+// Removes secrets from any text that leaves the process or is kept. `secret-fields.ts` does the same for objects.
 import { isJsonObject, type Json } from "./json.ts";
-import { vendorTokens } from "./vendor-tokens.ts";
+import { addressSpans } from "./secret-addresses.ts";
+import { assignmentSpans } from "./secret-assignments.ts";
+import type { TextKind } from "./secret-extent.ts";
+import type { Mask } from "./secret-names.ts";
+import { optionSpans } from "./secret-options.ts";
+import { maskShapes } from "./secret-shapes.ts";
+import { maskSpans } from "./secret-spans.ts";
 
-interface Shape {
-  readonly kind: string;
-  /** A text without any of these cannot match: saves the search for nearly all text. */
-  readonly hints: readonly string[];
-  readonly pattern: RE2JS;
-  /** Groups of the match that are kept, before and after the replacement. */
-  readonly keep: "nothing" | "first-group" | "around";
-}
-
-const shape = (kind: string, hints: readonly string[], pattern: string, keep: Shape["keep"] = "nothing"): Shape => ({
-  kind,
-  hints,
-  pattern: RE2JS.compile(pattern),
-  keep,
-});
-
-/** Sources: the vendors' own pages on token formats, and RFC 7468, 7515, 6750, 3986. */
-const shapes: readonly Shape[] = [
-  shape(
-    "private key",
-    ["PRIVATE KEY"],
-    "-----BEGIN [A-Z0-9 ]*PRIVATE KEY(?: BLOCK)?-----[\\s\\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY(?: BLOCK)?-----|\\z)",
-  ),
-  shape("Slack token", ["xox", "xapp-", "xwfp-"], "\\b(?:xox[a-z]|xoxe\\.xox[a-z]|xapp|xwfp)-[A-Za-z0-9-]{8,}"),
-  shape(
-    "Slack webhook",
-    ["hooks.slack.com"],
-    "hooks\\.slack\\.com/(?:services|workflows|triggers)/[A-Za-z0-9/_-]{10,}",
-  ),
-  shape("JWT", ["eyJ"], "\\beyJ[A-Za-z0-9_-]{6,}\\.[A-Za-z0-9_-]{6,}(?:\\.[A-Za-z0-9_-]*)*"),
-  shape("AWS key", ["AKIA", "ASIA", "ABIA", "ACCA"], "\\b(?:AKIA|ASIA|ABIA|ACCA)[A-Z0-9]{16}\\b"),
-  shape(
-    "AWS secret",
-    ["aws", "AWS"],
-    "((?i:aws_?secret_?(?:access_?)?key)[\"']?\\s{0,4}[:=]\\s{0,4}[\"']?)[A-Za-z0-9/+=]{40}",
-    "first-group",
-  ),
-  shape(
-    "GitHub token",
-    ["ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_"],
-    "\\b(?:gh[pousr]_[A-Za-z0-9]{20,}|github_pat_[A-Za-z0-9_]{20,})",
-  ),
-  shape("GitLab token", ["glpat-", "gldt-", "glrt-"], "\\bgl(?:pat|dt|rt)-[A-Za-z0-9_-]{16,}"),
-  shape("npm token", ["npm_"], "\\bnpm_[A-Za-z0-9]{36}\\b"),
-  shape("Google key", ["AIza"], "\\bAIza[A-Za-z0-9_-]{35}"),
-  shape("Stripe key", ["k_live_", "k_test_"], "\\b[rs]k_(?:live|test)_[A-Za-z0-9]{16,}"),
-  ...vendorTokens.map(({ kind, hints, pattern }) => shape(kind, hints, pattern.source)),
-  shape("bearer token", ["earer ", "EARER "], "((?i:bearer)\\s+)[A-Za-z0-9._~+/-]{12,}=*", "first-group"),
-  shape(
-    "basic credentials",
-    ["asic "],
-    "((?i:authorization)[\"']?\\s*[:=]\\s*[\"']?(?i:basic)\\s+)[A-Za-z0-9+/]{8,}=*",
-    "first-group",
-  ),
-  shape(
-    "credentials",
-    ["://"],
-    "([A-Za-z][A-Za-z0-9+.-]{1,30}://)[^\\s/@:<>\"']{0,200}:[^\\s/@<>\"']{1,400}(@)",
-    "around",
-  ),
-  shape(
-    "assigned secret",
-    ["="],
-    "((?i:password|passwd|pwd|secret|api_?key|access_?key|private_?key|auth_?token|access_?token)=[\"']?)[^\\s\"'&;,\\[][^\\s\"'&;,]{3,}",
-    "first-group",
-  ),
-];
-
-/** Most texts have no hint, and one look for all is cheaper than one for each. Fixed texts only, so it is linear. */
-const anyHint = new RegExp(
-  shapes.flatMap(({ hints }) => hints.map((hint) => hint.replaceAll(/\W/g, "\\$&"))).join("|"),
-);
+export const redactedMask: Mask = (_secret, kind) => `[redacted: ${kind}]`;
 
 /** The text with each secret replaced by `[redacted: kind]`. Doing it twice changes nothing more. */
 export function redact(text: string): string {
-  if (!anyHint.test(text)) return text;
-  let clean = text;
-  for (const { kind, hints, pattern, keep } of shapes) {
-    if (!hints.some((hint) => clean.includes(hint))) continue;
-    const replacement = `[redacted: ${kind}]`;
-    clean = pattern.matcher(clean).replaceAll((...groups: unknown[]) => {
-      const first = typeof groups[1] === "string" ? groups[1] : "";
-      if (keep === "nothing") return replacement;
-      return keep === "first-group" ? `${first}${replacement}` : `${first}${replacement}@`;
-    });
-  }
-  return clean;
+  return maskText(text, "prose", redactedMask);
 }
 
-/** A JSON value with every string in it redacted, keys included. */
+/** Takes time in proportion to the text's length. */
+export function maskText(text: string, kind: TextKind, mask: Mask): string {
+  const credentials = (secret: string) => mask(secret, "credentials");
+  const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), mask);
+  const named = maskSpans(shaped, assignmentSpans(shaped, kind), (secret) => mask(secret, "assigned secret"));
+  return maskSpans(named, optionSpans(named), credentials);
+}
+
+/** For a parser's complaint about a file: it may quote a value without the name that shows it to be a secret. */
+export function withoutSecretsOf(file: string, complaint: string): string {
+  const quoted = new Set<string>();
+  maskText(file, "config", (secret) => {
+    // No parser complains of plain words, and the complaint may have the same ones.
+    if (/^[A-Za-z ]+$/.test(secret)) return "***";
+    // To YAML, a password that begins with one of these is a tag, an anchor or an alias. It is named without the sign.
+    for (const form of [secret, secret.replace(/^[!&*|>]+/, "")]) if (form.length > 3) quoted.add(form);
+    return "***";
+  });
+  const known = [...quoted].slice(0, 1_000);
+  return redact(known.reduce((text, secret) => text.replaceAll(secret, "***"), complaint));
+}
+
+/** A JSON value of the bot's own with every string in it redacted, keys included. */
 export function redactJson<T extends Json>(value: T): T {
   return redactAny(value) as T;
 }

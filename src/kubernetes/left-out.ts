@@ -1,7 +1,9 @@
 // The API server leaves zeros out of what it stores; where a change is shown, both sides say them: 4 → 0, never 4 → nothing.
 import { isBuiltInGroup } from "../core/built-in-groups.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json.ts";
+import { fullName } from "../core/kube.ts";
 import { type PreviewedChange, type Shown, shownOf } from "../core/plan.ts";
+import { redactSide } from "./redact-diff.ts";
 
 /** Numbers and booleans of Kubernetes' own kinds that are `omitempty` and no pointers in Go: left out they are 0 or false. */
 const leftOutWhenZero: ReadonlySet<string> = new Set([
@@ -9,9 +11,11 @@ const leftOutWhenZero: ReadonlySet<string> = new Set([
   ...["hostNetwork", "hostPID", "hostIPC", "stdin", "stdinOnce", "tty", "readOnly", "globalDefault"],
 ]);
 
-/** What is shown of a change to people. */
+/** What is shown of a change to people and agents. Secrets are tags, whenever the plan was stored. */
 export function sidesOf(change: PreviewedChange): Shown {
-  return withZeros(shownOf(change));
+  const { before, after } = withZeros(shownOf(change));
+  const name = fullName(change.object);
+  return { before: redactSide(name, before), after: redactSide(name, after) };
 }
 
 /** Each side with the zeros that it leaves out and the other side has a value for. */

@@ -1,6 +1,7 @@
 // The values that Secrets hold: of an object, and of the copies of Secrets within any object.
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
-import { isTag, looksSecret } from "./redact.ts";
+import { isSecretName } from "../core/secret-names.ts";
+import { isTag } from "./redact.ts";
 import { isSecretText, layersOf } from "./redact-copies.ts";
 
 export function isSecretObject(value: JsonObject): boolean {
@@ -32,7 +33,7 @@ const mostText = 100_000;
 /** The value, without the line end that `echo` leaves, and the secrets within it. */
 function partsOf(value: Buffer): readonly Buffer[] {
   const text = value.toString("utf8");
-  const named = [...text.matchAll(assigned)].flatMap(([, name = "", part = ""]) => (looksSecret(name) ? [part] : []));
+  const named = [...text.matchAll(assigned)].flatMap(([, name = "", part = ""]) => (isSecretName(name) ? [part] : []));
   // Of keys and certificates each line, since they are written with an indentation elsewhere.
   const lines = text.length > mostText ? [] : (text.match(/^[A-Za-z0-9+/=]{40,}$/gm) ?? []);
   const inUrls = [...text.matchAll(credentials)].map(([, part = ""]) => part);

@@ -1,15 +1,8 @@
 // Secrets out of objects before anybody sees them: values become tags that still tell changed from unchanged.
 import { createHmac } from "node:crypto";
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json.ts";
+import { maskFields } from "../core/secret-fields.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
-
-const secretNames =
-  /passw(or)?d|passphrase|pwd|secret|token|api_?-?key|private_?-?key|access_?-?key|credential|auth|dsn|connection_?-?string|database_?-?url/i;
-
-/** Whether a name, such as that of an environment variable, promises a secret value. */
-export function looksSecret(name: string): boolean {
-  return secretNames.test(name);
-}
 
 /** `*** (4f1c09ab27de)`: the same value in the same field under the same key has the same tag, and nothing else is told. */
 export function tagOf(key: Uint8Array, field: string, value: Uint8Array): string {
@@ -38,10 +31,14 @@ export function tagSecret(object: JsonObject, key: Uint8Array): JsonObject {
   return tagged;
 }
 
-/** The object as people may see it: Secret values tagged, last-applied removed, values of secret-looking variables tagged. */
+/** The object as people may see it: without last-applied, and with tags for a Secret's values and for all other secrets. */
 export function redactObject(object: JsonObject, key: Uint8Array): JsonObject {
-  const shown = redactValue(tagSecret(object, key), key);
-  return isJsonObject(shown) ? shown : {};
+  return tagFields(mapAt(withoutLastApplied(tagSecret(object, key))), key, "");
+}
+
+/** Tags in place of secrets. Tags of different scopes can't be compared, so nobody can test a guess on an object of their own. */
+export function tagFields<T extends Json>(value: T, key: Uint8Array, scope: string): T {
+  return maskFields(value, (secret) => tagOf(key, scope, Buffer.from(secret, "utf8")));
 }
 
 function tagValues(values: JsonObject, key: Uint8Array, encoding: "base64" | "utf8"): JsonObject {
@@ -53,23 +50,9 @@ function tagValues(values: JsonObject, key: Uint8Array, encoding: "base64" | "ut
   return tagged;
 }
 
-function redactValue(value: Json, key: Uint8Array): Json {
-  if (Array.isArray(value)) return listAt(value).map((item) => redactValue(item, key));
+function withoutLastApplied(value: Json): Json {
+  if (Array.isArray(value)) return listAt(value).map(withoutLastApplied);
   if (!isJsonObject(value)) return value;
-  const shown: Record<string, Json> = {};
-  for (const [field, item] of Object.entries(value)) {
-    if (field === lastAppliedAnnotation) continue;
-    if (field === "env" && Array.isArray(item)) {
-      shown[field] = listAt(item).map((variable) => redactVariable(variable, key));
-    } else shown[field] = redactValue(item, key);
-  }
-  return shown;
-}
-
-function redactVariable(variable: Json, key: Uint8Array): Json {
-  if (!isJsonObject(variable)) return variable;
-  const name = textAt(variable, "name");
-  const value = variable.value;
-  if (typeof value !== "string" || value === "" || !looksSecret(name)) return variable;
-  return { ...variable, value: tagOf(key, name, Buffer.from(value, "utf8")) };
+  const kept = Object.entries(value).filter(([field]) => field !== lastAppliedAnnotation);
+  return Object.fromEntries(kept.map(([field, item]) => [field, withoutLastApplied(item)]));
 }

@@ -1,17 +1,23 @@
 // Two objects as YAML, and the lines that differ, for people to read as an attachment.
 import { createTwoFilesPatch } from "diff";
 import type { JsonObject } from "../core/json.ts";
-import { yamlText } from "./yaml-text.ts";
+import { redactSide } from "./redact-diff.ts";
+import { exactYaml } from "./yaml-text.ts";
 
 /** Beyond these lines are no longer matched one by one: the time for it grows with the product of size and differences. */
 const maxEditLength = 5_000;
 const timeoutMs = 500;
 const context = 3;
 
-/** A unified diff; "" when both are the same. Of what is too large to compare, everything between the first and last difference. */
+/** A unified diff with tags for secrets; "" when both are the same. */
 export function textDiff(name: string, before: JsonObject | null, after: JsonObject | null): string {
-  const old = before === null ? "" : yamlText(before);
-  const now = after === null ? "" : yamlText(after);
+  return exactDiff(name, redactSide(name, before), redactSide(name, after));
+}
+
+/** Hides nothing. Of what is too large to compare, it gives everything between the first and last difference. */
+export function exactDiff(name: string, before: JsonObject | null, after: JsonObject | null): string {
+  const old = before === null ? "" : exactYaml(before);
+  const now = after === null ? "" : exactYaml(after);
   if (old === now) return "";
   const names = [`${name} (before)`, `${name} (after)`] as const;
   const isWhole = old === "" || now === "";

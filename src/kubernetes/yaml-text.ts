@@ -1,13 +1,19 @@
 // An object as YAML for people to read and compare; never parsed again and never sent.
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
+import { maskFields } from "../core/secret-fields.ts";
 import { visible, visibleLines } from "../core/visible.ts";
 
 // A scalar that every YAML reads as this very string, so that it needs no quotes.
 const plain = /^(?!.*: )[A-Za-z_/][A-Za-z0-9_./@:%+-]*(?: [A-Za-z0-9_./@:%+()-]+)*$/;
 const words: ReadonlySet<string> = new Set(["null", "true", "false", "yes", "no", "on", "off", "y", "n"]);
 
-/** YAML with sorted keys, unseen characters as escapes, and strings of several lines as blocks; ends in a line end. */
+/** YAML with `***` for every secret that is not masked yet. */
 export function yamlText(value: Json): string {
+  return exactYaml(maskFields(value, () => "***"));
+}
+
+/** Hides nothing. YAML with sorted keys, unseen characters as escapes, and strings of several lines as blocks; ends in a line end. */
+export function exactYaml(value: Json): string {
   const lines = linesOf(value, "");
   return `${lines.join("\n")}\n`;
 }

@@ -18,6 +18,7 @@ import { permalink } from "../integrations/slack/home.ts";
 import { slackRooms } from "../integrations/slack/rooms/open.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
+import { setDiffTagKey } from "../kubernetes/redact-diff.ts";
 import { onShiftPeople } from "../on-call/on-shift-people.ts";
 import { keptKey } from "../store/keys.ts";
 import { openStatements } from "./approval-service.ts";
@@ -44,6 +45,7 @@ export async function openDispatch(
   const { operations, following, accepted, sealedBecause } = opened;
   const random = randomBytes;
   const secretTagKey = keptKey(config.dataDirectory, "secret-tags.key", random);
+  setDiffTagKey(secretTagKey);
   const clusters = await openClusters({
     ...{ clusters: config.clusters, clock, random, log, version, secretTagKey },
     searchPath: process.env.PATH,

@@ -1,13 +1,15 @@
 // In what the configuration file differs from what was accepted, which rules: for the log, doctor, and whoever restored a backup.
 import type { Json, JsonObject } from "../core/json.ts";
+import { redact } from "../core/secrets.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
+import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
 
 const mostShown = 5;
 const mostChars = 80;
 
 /** `clusters[0].kubeconfig: "/old" rules, the file has "/new"`; empty where both say the same. */
 export function fileDiffers(accepted: JsonObject, file: JsonObject): readonly string[] {
-  const lines = fieldDifferences(accepted, file).map(
+  const lines = fieldDifferences(withoutRunbookSecrets(accepted), withoutRunbookSecrets(file)).map(
     ({ path, before, after }) => `${path}: ${shown(before)} in force, ${shown(after)} in the file`,
   );
   const more = lines.length - mostShown;
@@ -16,6 +18,6 @@ export function fileDiffers(accepted: JsonObject, file: JsonObject): readonly st
 
 function shown(value: Json | undefined): string {
   if (value === undefined) return "nothing";
-  const text = JSON.stringify(value);
+  const text = redact(JSON.stringify(value));
   return text.length > mostChars ? `${text.slice(0, mostChars)}…` : text;
 }

@@ -471,3 +471,17 @@ test("what keeps it from being read is named with its cause, and moments are tak
   assert.deepEqual(moments[1], moments[0]);
   assert.deepEqual(moments[2], moments[0]);
 });
+
+test("an error in the configuration does not quote a secret", () => {
+  const token = "plum-7Kq2x";
+  for (const line of [
+    `password: @${token}`,
+    `password: *${token}`,
+    `incidents: { alerts: { account: a, tokenEnv: ${token} } }`,
+    `identity: { baseUrl: "http://bot:${token}@bot.example" }`,
+    `limits: [{ password: ${token} }]`,
+  ]) {
+    const said = errors(`${rule("when: { actions: read }\nallow: true")}${line}\n`);
+    assert.ok(said.startsWith("c.yaml:") && !said.includes("plum"), said);
+  }
+});

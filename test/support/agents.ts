@@ -26,6 +26,8 @@ const users = [ana, ben, chloe, dev, eve, finn];
 export interface AgentTownOptions extends Pick<TownOptions, "config" | "podReadyMs" | "program"> {
   /** Member ids of those who have not typed `/ops login`. */
   readonly unlinked?: readonly string[];
+  /** Runs before the bot's first start. */
+  readonly seed?: (town: Town) => Promise<void>;
   /** For each start of the bot, such as its clock. */
   readonly bot?: Parameters<Town["startBot"]>[0];
 }
@@ -75,6 +77,7 @@ export async function startAgentTown(t: Ending, options: AgentTownOptions = {}):
     town.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: access.namespace } });
   for (const object of signInRights(DEMO_BOT, access)) town.cluster.objects.put(object);
   await link(town, { issuer: idp.issuer, who: users.filter((user) => !unlinked.includes(user)) });
+  await options.seed?.(town);
   await town.startBot(bot);
   const baseUrl = originOf(addresses.botPort);
   const mcpUrl = `${baseUrl}/mcp`;

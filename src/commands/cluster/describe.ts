@@ -17,8 +17,6 @@ interface Facts {
   readonly events: Events;
   /** null: the object is shown as YAML. */
   readonly page: readonly Part[] | null;
-  /** Random, of this answer: what stands for a secret value tells nothing about it. */
-  readonly tagKey: Uint8Array;
 }
 
 export const describe = defineRead({
@@ -40,14 +38,15 @@ export const describe = defineRead({
     const events = await listEvents(cluster, { namespace: live.ref.namespace, involved: live.ref });
     if (isRefusal(events)) return events;
     const lines = events.lines.map((line) => ({ ...line, text: cluster.hide(line.text) }));
-    const object = cluster.hide(live.object);
+    // The key is random: a tag in this answer tells nothing about the value.
+    const object = redactObject(withoutManagers(cluster.hide(live.object)), randomBytes(32));
     const page = args.yaml ? null : await pageOf(cluster, live.ref, object);
-    return { live: { ...live, object }, events: { ...events, lines }, page, tagKey: randomBytes(32) };
+    return { live: { ...live, object }, events: { ...events, lines }, page };
   },
-  answer: ({ live, events, page, tagKey }) => {
+  answer: ({ live, events, page }) => {
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: fullName(live.ref) },
-      ...(page ?? [{ kind: "code", text: yamlText(redactObject(withoutManagers(live.object), tagKey)) } as const]),
+      ...(page ?? [{ kind: "code", text: yamlText(live.object) } as const]),
     ];
     const { lines } = events;
     if (lines.length === 0) parts.push({ kind: "small", text: ["No events in the last hour."] });

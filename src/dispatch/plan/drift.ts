@@ -5,7 +5,7 @@ import { digestOf } from "../../core/digest.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/plan.ts";
 import { ruleJson } from "../../core/rights.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { withZeros } from "../../kubernetes/left-out.ts";
+import { sidesOf } from "../../kubernetes/left-out.ts";
 import { riskContent } from "./plan-digest.ts";
 
 const mostLines = 30;
@@ -78,7 +78,7 @@ export function planDrift(before: Plan, after: Plan): readonly string[] {
     if (again === undefined) return [];
     // Of a plan that was made before its objects were hidden, the values are not known to be harmless.
     const hides = change.shown !== undefined || again.shown !== undefined;
-    const then = withZeros({ before: change.before, after: again.before });
+    const then = sidesOf({ ...change, shown: { before: change.before, after: again.before } });
     return fieldDifferences(then.before, then.after).map((one) =>
       hides
         ? `${nameOf(change)} ${one.path} changed`

@@ -2,8 +2,8 @@
 import { digestOf, shortDigest } from "../../core/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
 import { oneLine } from "../../core/one-line.ts";
-import { redact } from "../../core/secrets.ts";
-import { looksSecret } from "../../kubernetes/redact.ts";
+import { maskShapes } from "../../core/secret-shapes.ts";
+import { redact, redactedMask } from "../../core/secrets.ts";
 
 export const hidden = "(hidden)";
 
@@ -29,6 +29,21 @@ export function fingerprintOf(resource: JsonObject): string {
 /** Lists of this name hold the names of secrets, which approvers must see. */
 const isOfNames = (key: string): boolean => /^(dataos)?secrets$/i.test(key);
 
+export const looksSecret = (name: string): boolean =>
+  /passw(or)?d|passphrase|pwd|secret|token|api_?-?key|private_?-?key|access_?-?key|credential|auth|dsn|connection_?-?string|database_?-?url/i.test(
+    name,
+  );
+
+const assigned =
+  /((?:password|passwd|pwd|secret|api_?key|access_?key|private_?key|auth_?token|access_?token)=["']?)[^ \t\n\f\r"'&;,[][^ \t\n\f\r"'&;,]{3,}/gi;
+
+const withoutShapes = (text: string): string =>
+  maskShapes(text, redactedMask).replace(assigned, "$1[redacted: assigned secret]");
+
+/**
+ * The result is part of plans and their digests, so these rules are fixed: a change would void the votes of waiting requests.
+ * The common redaction applies on top wherever it is shown.
+ */
 export function withoutSecrets(resource: JsonObject): JsonObject {
   return hide(resource, "", "open") as JsonObject;
 }
@@ -38,7 +53,7 @@ function hide(value: Json, key: string, place: "open" | "within" | "secret"): Js
   if (Array.isArray(value)) return (value as readonly Json[]).map((one) => hide(one, isOfNames(key) ? "" : key, place));
   if (!isJsonObject(value)) {
     const isSecret = place === "secret" || (looksSecret(key) && typeof value !== "boolean");
-    return isSecret ? hidden : typeof value === "string" ? redact(value) : value;
+    return isSecret ? hidden : typeof value === "string" ? withoutShapes(value) : value;
   }
   const inner = (name: string) => {
     const isValues =

@@ -2,7 +2,7 @@
 import { type JsonObject, textAt } from "../../core/json.ts";
 import { type EffectKey, type EffectsOf, httpCall, type Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { redact } from "../../core/secrets.ts";
+import { maskText } from "../../core/secrets.ts";
 import { visible } from "../../core/visible.ts";
 import { redirected } from "../https/get.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
@@ -57,11 +57,10 @@ function outcomeOf(api: JsonApi, answer: JsonAnswer): Sent {
 const shownMost = 200;
 /** Longer than any secret that begins in what is shown: half a secret has no shape. */
 const searchedMost = 20_000;
-/** An endpoint that rotates a credential answers with the new one, which may have no known shape. */
-const secretField = /((?:password|passwd|secret|token|key|credentials?)"\s*:\s*")(?:[^"\\]|\\.)+/gi;
 
 function startOf(text: string): string {
   const line = text.replaceAll(/\s+/g, " ").trim().slice(0, searchedMost);
-  const clean = [...visible(redact(line).replaceAll(secretField, "$1[redacted]"))];
+  // An endpoint that rotates a credential answers with the new one, which may have no known shape.
+  const clean = [...visible(maskText(line, "config", () => "[redacted]"))];
   return clean.slice(0, shownMost).join("") + (clean.length > shownMost ? "…" : "");
 }

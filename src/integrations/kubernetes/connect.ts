@@ -69,11 +69,9 @@ export async function connect(
 function load(access: ClusterConfig["access"]): KubeConfig {
   const config = new AsKubectl();
   if (access.kind === "in-cluster") config.loadFromCluster();
-  else if (access.file === null) config.loadFromDefault();
-  else {
-    config.loadFromString(textOrThrow(readFileSync(access.file), access.file));
-    config.makePathsAbsolute(dirname(access.file));
-  }
+  else if (access.file !== null) config.loadFromFile(access.file);
+  // client-node reads the later files of KUBECONFIG by itself, and does not say which one failed.
+  else withoutQuotes("one of the later files in KUBECONFIG", () => config.loadFromDefault());
   if (access.kind === "kubeconfig" && access.context !== null) {
     if (config.getContextObject(access.context) === null)
       throw new Error(`the kubeconfig has no context ${access.context}`);
@@ -89,6 +87,18 @@ function load(access: ClusterConfig["access"]): KubeConfig {
   return config;
 }
 
+/** js-yaml's error quotes the lines around the fault, and they may hold a token. So it is not kept as the cause either. */
+function withoutQuotes(file: string, read: () => void): void {
+  try {
+    read();
+  } catch (error) {
+    if (!(error instanceof Error) || error.name !== "YAMLException") throw error;
+    const line = at("mark" in error ? (error.mark as Json) : null, "line");
+    const where = typeof line === "number" ? ` at line ${line + 1}` : "";
+    throw new Error(`${file} is not valid YAML${where}. Its text is not shown, because it may hold a token`);
+  }
+}
+
 const nobody = "nobody of the kubeconfig";
 
 /**
@@ -96,6 +106,12 @@ const nobody = "nobody of the kubeconfig";
  * key by another name alone, and would call as nobody. All ways of loading lead through these two.
  */
 class AsKubectl extends KubeConfig {
+  override loadFromFile(file: string, options?: Parameters<KubeConfig["loadFromFile"]>[1]): void {
+    const text = textOrThrow(readFileSync(file), file);
+    withoutQuotes(`the kubeconfig ${file}`, () => this.loadFromString(text, options));
+    this.makePathsAbsolute(dirname(file));
+  }
+
   override loadFromString(text: string, options?: Parameters<KubeConfig["loadFromString"]>[1]): void {
     super.loadFromString(text, options);
     const written = listAt(loadYaml<Json>(text), "users");

@@ -3,7 +3,8 @@ import { type Button, type Message, message, type Part } from "../../core/messag
 import { oneLine } from "../../core/one-line.ts";
 import { optionalWordOf } from "../../core/params.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { redactJson } from "../../core/secrets.ts";
+import { maskFields } from "../../core/secret-fields.ts";
+import { redactedMask } from "../../core/secrets.ts";
 import { isRunning } from "./plan-resource.ts";
 import { idOf, type Registry, readRegistry } from "./registry.ts";
 import { type Found, findResource, type Listed, listOf, notThere } from "./resources.ts";
@@ -101,7 +102,7 @@ function details(found: Found, instance: string): Message | Refusal {
     run.says !== "" && { kind: "quote", by: operator.name, text: oneLine(run.says, 500) },
     { kind: "fields", fields },
     metadata.length > 0 && { kind: "code", text: metadata.join("\n") },
-    { kind: "code", text: `spec: ${JSON.stringify(redactJson(resource.spec), null, 2)}` },
+    { kind: "code", text: `spec: ${JSON.stringify(maskFields(resource.spec, redactedMask), null, 2)}` },
     type.isRunnable && { kind: "buttons", buttons: [button] },
   ];
   return message(

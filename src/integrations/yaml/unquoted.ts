@@ -1,5 +1,6 @@
-// What is said of a manifest that cannot be read, without the values of a Secret in it.
+// What is said of a manifest that cannot be read, without the secrets in it.
 import type { Refusal } from "../../core/refusal.ts";
+import { withoutSecretsOf } from "../../core/secrets.ts";
 
 /** Whatever ending or letters it was given: a mistyped Secret has values, too. */
 const isSecrets = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;
@@ -9,8 +10,13 @@ const isOpen = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
 /** The place of a value of a Secret, as refusals name it; what is wrong with its key is told. */
 const ofValue = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;
 
-/** The same refusal where the text can have no Secret. */
 export function withoutValues(text: string, refusal: Refusal): Refusal {
+  const { message, hint } = withoutSecretData(text, refusal);
+  return { ...refusal, message: withoutSecretsOf(text, message), hint: withoutSecretsOf(text, hint) };
+}
+
+/** The same refusal where the text can have no Secret. */
+function withoutSecretData(text: string, refusal: Refusal): Refusal {
   const document = documentAt(text, Number(/\bline (\d+)/i.exec(refusal.message)?.[1] ?? 1));
   const isSecret = isSecrets.test(text);
   if (!isSecret && (!hasData.test(document) || isOpen.test(document))) return refusal;

@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { inspect } from "node:util";
 import type { JsonObject } from "../../../src/core/json.ts";
 import { type Connection, connect } from "../../../src/integrations/kubernetes/connect.ts";
 import { kubeconfig } from "../../support/scripted-cluster.ts";
@@ -30,6 +31,18 @@ test("Guarantee (kubernetes): A program named in a kubeconfig is never run", asy
   }
   const hidden = { name: "tokenFile", config: { tokenFile: "/dev/null", exec: { command: "true" } } };
   await assert.rejects(connected("https://c.example", { "auth-provider": hidden }), /may run a program/);
+});
+
+test("Guarantee (secrets): A broken kubeconfig is named with its line, and none of its text is shown", async () => {
+  const file = join(directory, "broken");
+  for (const slip of ["     token: plum-7Kq2\n    extra: a", "    token: !plum-7Kq2 a", "    token: *plum-7Kq2"]) {
+    await writeFile(file, `users:\n- name: bot\n  user:\n${slip}\n`);
+    await assert.rejects(connect({ kind: "kubeconfig", file, context: null }), (error: Error) => {
+      assert.ok(error.message.startsWith(`the kubeconfig ${file} is not valid YAML at line `), error.message);
+      assert.doesNotMatch(inspect(error), /plum/);
+      return true;
+    });
+  }
 });
 
 test("plain HTTP is spoken to this very machine only", async () => {

@@ -58,3 +58,10 @@ test("the sentence's own words stay, whatever the value is", async () => {
   const answer = await manifests.read("kind: Secret\nstringData:\n  password: 'x' low\n");
   assert.match(isRefusal(answer) ? answer.message : "", /text follows a closing quote/);
 });
+
+test("a password in any other kind is not quoted either", async () => {
+  for (const value of ["@plum-7Kq2", "*plum-7Kq2", "!plum-7Kq2"]) {
+    const said = await refused("ConfigMap", `db_password: ${value}`);
+    assert.ok(!said.includes("plum") && said.includes("Line 5"), said);
+  }
+});

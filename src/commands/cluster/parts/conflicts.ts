@@ -6,6 +6,7 @@ import { type FieldConflict, type Refusal, refuse } from "../../../core/refusal.
 import { visible } from "../../../core/visible.ts";
 import { managerWords } from "../../../kubernetes/field-managers.ts";
 import { fieldAt } from "../../../kubernetes/field-path.ts";
+import { redactSide } from "../../../kubernetes/redact-diff.ts";
 import type { Conflicting } from "./apply-object.ts";
 
 const valueShown = 100;
@@ -13,7 +14,9 @@ const valueShown = 100;
 /** Of all documents at once: by now everything is known that must not be shown. */
 export function conflictRefusal(cluster: Cluster, all: readonly Conflicting[]): Refusal {
   const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
-  const told = all.map((one, index) => withValues(one, [shown[2 * index], shown[2 * index + 1]]));
+  const told = all.map((one, index) =>
+    withValues(one, redactSide(fullName(one.ref), shown.slice(2 * index, 2 * index + 2))),
+  );
   const objects = told.map((conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(conflictWords).join("; ")}.`);
   return {
     ...refuse(

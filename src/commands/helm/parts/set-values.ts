@@ -1,8 +1,9 @@
 // Reads `--set a.b=1,c=text` as Helm does, without its lists and escapes.
 import { type Json, type JsonObject, mapAt } from "../../../core/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isSecretName } from "../../../core/secret-names.ts";
 import { redact } from "../../../core/secrets.ts";
-import { isSecretName, mergedValues } from "../../../kubernetes/helm-values.ts";
+import { mergedValues } from "../../../kubernetes/helm-values.ts";
 
 export const setExample = "Write it like this: `/ops helm upgrade RELEASE --set image.tag=v2,replicas=3 -n NAMESPACE`";
 const longest = 500;

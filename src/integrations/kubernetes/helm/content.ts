@@ -6,8 +6,8 @@ import type { KubeObject } from "../../../core/kube.ts";
 import type { ReleaseContent, ReleaseHook, RevisionSummary } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { maskFields } from "../../../core/secret-fields.ts";
 import { redact } from "../../../core/secrets.ts";
-import { withSecretValues } from "../../../kubernetes/helm-values.ts";
 import { tagSecret } from "../../../kubernetes/redact.ts";
 import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
 
@@ -39,7 +39,7 @@ export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
 export async function contentOf(release: JsonObject, by: Unpacking): Promise<ReleaseContent | Refusal> {
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
-  withSecretValues({ values, defaults }, (value) => {
+  maskFields({ values, defaults }, (value) => {
     by.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
     return value;
   });

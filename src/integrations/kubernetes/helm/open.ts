@@ -4,9 +4,9 @@ import { type ReleaseChange, type ReleaseName, revisionAfter } from "../../../co
 import { type JsonObject, mapAt } from "../../../core/json.ts";
 import type { Helm, HelmRun, ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { redact, redactJson } from "../../../core/secrets.ts";
-import { mergedValues, withSecretValues } from "../../../kubernetes/helm-values.ts";
-import { redactObject, tagOf } from "../../../kubernetes/redact.ts";
+import { redact } from "../../../core/secrets.ts";
+import { mergedValues } from "../../../kubernetes/helm-values.ts";
+import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
 import { parsed } from "../request.ts";
 import { approvedWrites } from "./approved-writes.ts";
@@ -40,9 +40,8 @@ export function openHelm(parts: HelmParts): Helm {
       const release = await storedRelease(reader, head);
       return isRefusal(release) ? release : contentOf(release, parts);
     },
-    show: (object) => redactJson(known.hide(redactObject(object, key))),
-    showValues: (values) =>
-      redactJson(known.hide(withSecretValues(values, (text) => tagOf(key, "", Buffer.from(text))))),
+    show: (object) => known.hide(redactObject(object, key)),
+    showValues: (values) => known.hide(tagFields(values, key, "")),
     whyNoProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
     render: (head, set) => render(parts, head, set),
     run: (change, how) => run(parts, change, how),

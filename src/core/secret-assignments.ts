@@ -1,0 +1,146 @@
+// Finds values that follow a secret name in a text: flags, variables, ini, properties, YAML, JSON, XML and query strings.
+// The text is read once, word by word. Every look around a word is bounded, and what is found is not read again.
+import { blockEnd, type Extent, type TextKind, valueAt } from "./secret-extent.ts";
+import {
+  certaintyOf,
+  isAboutSecret,
+  isHarmless,
+  isPlainName,
+  isReferenceName,
+  isSecretFlag,
+  isSecretMapName,
+  isSecretName,
+  maskStart,
+  secretHint,
+} from "./secret-names.ts";
+import { matchAt, nextMatch, type Span } from "./secret-spans.ts";
+
+type Form = "equals" | "colon" | "flag" | "pair" | "element" | "space";
+
+/** What stands between a name and its value. The first that fits is taken. */
+const separators: readonly (readonly [Form, RegExp])[] = [
+  ["equals", /=(?![=~>])/y],
+  ["colon", /\\{0,3}["'] ?: {0,40}|[ \t]{0,40}(?::|=>?|:=)(?:[ \t]{1,40}|(?=\r?\n))/y],
+  // `name: DB_PASSWORD` and then `value: X`, in YAML, JSON or Hadoop's XML.
+  ["pair", /(?:\\[n"]|[\s"',]|<\/name>){1,120}<?value\\?["']? ?[:=>] {0,40}/y],
+  ["element", />(?=[^<\n]{1,500}<\/)/y],
+  ["flag", /\\?["'], {0,40}(?=\\?["'])|[ \t]{1,40}(?:\\\n[ \t]{0,80})?/y],
+];
+/** In configuration: `name:X`, `name =X`, and a flag whose value is the next item of a YAML list. */
+const settingSeparator = /:(?![/:\s])|[ \t]{1,40}=(?![=>])[ \t]{0,40}/y;
+const nextItem = /["']?\r?\n {0,80}- /y;
+
+interface Assignment {
+  readonly name: string;
+  readonly form: Form;
+  /** Where the name begins. */
+  readonly index: number;
+  /** Where the value begins. */
+  readonly start: number;
+}
+
+export function* assignmentSpans(text: string, kind: TextKind): Iterable<Span> {
+  if (!secretHint.test(text)) return;
+  const words = /[\w.-]+/g;
+  // Up to here the text is inside a map of secrets, such as `credentials:`.
+  let mapEnd = 0;
+  for (let word = words.exec(text); word !== null; word = words.exec(text)) {
+    const isInMap = word.index < mapEnd;
+    if (!isInMap && !secretHint.test(word[0])) continue;
+    const found = assignmentAt(text, word, kind);
+    if (found === null) continue;
+    const end = kind === "config" ? nestedMapEnd(text, found, mapEnd) : null;
+    mapEnd = end ?? mapEnd;
+    if (end !== null || !isCandidate(found, kind, isInMap ? "in-map" : "alone")) continue;
+    for (const value of valuesOf(text, found, kind)) {
+      if (!isSecret(text, found, { value, kind })) continue;
+      yield value;
+      words.lastIndex = value.end;
+    }
+  }
+}
+
+function assignmentAt(text: string, { 0: word, index }: RegExpExecArray, kind: TextKind): Assignment | null {
+  const end = index + word.length;
+  // The `n` of an escaped line end is no part of the name.
+  const name = text[index - 1] === "\\" ? word.slice(1) : word;
+  const made = (form: Form, between: string) => ({ name, form, index, start: end + between.length });
+  const own = kind === "config" ? matchAt(name.startsWith("-") ? nextItem : settingSeparator, text, end) : "";
+  if (own !== "" && name.startsWith("-")) return made("flag", own);
+  if (own !== "" && indentOf(text, index) !== null) return made("colon", own);
+  for (const [form, pattern] of separators) {
+    const between = matchAt(pattern, text, end);
+    if (between === "") continue;
+    if (form === "element" && text[index - 1] !== "<") return null;
+    // In a sentence, `shop/secret/db-password: …` names an object.
+    if (form === "colon" && kind === "prose" && text[index - 1] === "/") return null;
+    if (form !== "flag" || name.startsWith("-")) return made(form, between);
+    return between.includes(",") ? null : made("space", between);
+  }
+  return null;
+}
+
+/** The name's column, if only indentation, a list's dash, a comment sign or a quote stands before it. */
+function indentOf(text: string, index: number): number | null {
+  const before = text.slice(Math.max(0, index - 120), index);
+  if (index > 120 && !before.includes("\n")) return null;
+  const line = before.slice(before.lastIndexOf("\n") + 1);
+  return /^[\s#+-]*["']?$/.test(line) ? line.replace(/["']$/, "").length : null;
+}
+
+/** If the value is a map: up to where the text is inside a map of secrets. Otherwise null. */
+function nestedMapEnd(text: string, { name, form, index, start }: Assignment, known: number): number | null {
+  if (form !== "colon") return null;
+  const isFlow = matchAt(/\{(?!\{)|\[\s{0,80}\{/y, text, start) !== "";
+  if (!isFlow && matchAt(/\r?\n[\s-]{0,200}["']?[\w./-]{1,200}["']?:\s/y, text, start) === "") return null;
+  if (index < known || !isSecretMapName(name) || isReferenceName(name)) return known;
+  return isFlow ? nextMatch(/\}/g, text, start) : blockEnd(text, start, indentOf(text, index) ?? 0);
+}
+
+function isCandidate({ name, form }: Assignment, kind: TextKind, place: "in-map" | "alone"): boolean {
+  if (form === "space") return certaintyOf(name) === "always";
+  if (form === "flag" && !isSecretFlag(name)) return false;
+  if (kind === "prose") return certaintyOf(name) !== "never";
+  return isSecretName(name) || (place === "in-map" && form === "colon" && !isAboutSecret(name));
+}
+
+/** A card's line has two: `password: OLD → NEW`. */
+function valuesOf(text: string, { name, form, index, start }: Assignment, kind: TextKind): readonly Extent[] {
+  const indent = form === "flag" || name.startsWith("-") ? null : indentOf(text, index);
+  // `PGPASSWORD=X psql` is a command, and `db.password=X Y` a line of a properties file.
+  const isProperty =
+    kind === "config" && /[a-z]/.test(name) && matchAt(/[^\n]{0,300}? [\w.-]{1,40}=/y, text, start) === "";
+  const isLine = indent !== null && (form === "colon" || (form === "equals" && isProperty));
+  const isElement = text[start - 1] === ">" && form !== "colon";
+  const reach = isElement ? "element" : isLine || (form === "pair" && kind === "config") ? "line" : "word";
+  const first = valueAt(text, start, { kind, reach, indent });
+  const arrow = first === null ? "" : matchAt(/["']? → /y, text, first.end);
+  const second =
+    first === null || arrow === "" ? null : valueAt(text, first.end + arrow.length, { kind, reach, indent });
+  return [first, second].filter((one) => one !== null);
+}
+
+function isSecret(text: string, found: Assignment, { value, kind }: { value: Extent; kind: TextKind }): boolean {
+  const { name, form, index } = found;
+  const written = text.slice(value.start, value.end);
+  if (isHarmless(written) || maskStart.test(written)) return false;
+  if (form === "flag" && (/^(?:--|-\w?$|[|&;<>\\]+$)/.test(written) || name.toUpperCase().endsWith(`-${written}`)))
+    return false;
+  if (form === "space") {
+    const isDirective = indentOf(text, index) !== null && !isSentence(text, value);
+    return text[value.start - 1] === "'" || (kind === "config" && (isDirective || !isPlainName(written)));
+  }
+  // A bare `key` is nearly always the name of a label, or of an entry in a Secret.
+  if (kind === "config") return !(/^(?:keys?|.*[sS]ecrets)$/.test(name.slice(-40)) && isPlainName(written));
+  if (form === "equals" && certaintyOf(name) !== "when-random") return true;
+  if (certaintyOf(name) === "always" || (form === "flag" && certaintyOf(name) === "when-assigned"))
+    return !isSentence(text, value);
+  return !isPlainName(written.split(" ", 1)[0]?.replace(/[,!?)]$/, "") ?? "");
+}
+
+/** `bad password: connection refused` goes on in words. */
+function isSentence(text: string, { start, isQuoted }: Extent): boolean {
+  return (
+    !isQuoted && matchAt(/(?:[A-Za-z][a-z]{0,20}|\d{1,3})[,:]? ["“`]?[A-Za-z]{1,20}(?![\w=])/y, text, start) !== ""
+  );
+}

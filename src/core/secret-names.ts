@@ -1,0 +1,116 @@
+// Decides which names promise a secret value, and which values are harmless under any name.
+
+/** Gives the text that is shown in place of a secret. */
+export type Mask = (secret: string, kind: string) => string;
+
+/** `spark.ssl.keyPassword` as `spark_ssl_key_password_`. An annotation's domain does not count. */
+function wordsOf(name: string): string {
+  const end = name.slice(-120);
+  const own = end.slice(end.lastIndexOf("/") + 1);
+  return `${own.replace(/([a-z0-9])([A-Z])/g, "$1_$2")}_`.toLowerCase().replace(/[^a-z0-9]+/g, "_");
+}
+
+/** Every name that the rules below accept has one of these. Most names have none, which saves the rest. */
+export const secretHint = /pass|pw|secret|token|cred|key|auth|salt|cookie|dsn|sig|database|connection|webhook/i;
+
+const secretWord =
+  /passw(?:or)?d(?!less)|(?:pass_?phrase|pwd|secret|token|credential|creds|(?:api|access|private|secret|account)_?key|authorization|dsn)s?\d{0,4}_|(?:_|pg|require)pass_$|masterauth/;
+
+/** These mean a secret in configuration. In logs and sentences they mostly do not. */
+const settingWord =
+  /(?:key|(?<!by|com)pass|salt|cookie|(?:^|_)(?:pw|sig|signature))s?_?(?:\d{1,4}_|(?:data|base64|pem)_)?$/;
+const authWord = /auth(?:entication|\d)?_/;
+
+/** Addresses that usually hold a credential. */
+const secretAddress = /(?:database_?url|connection_?string|webhook_?url)_$/;
+
+/** The last word says that the value is about a secret: where it is kept, or how it is used. */
+const aboutWord = new RegExp(
+  `(?:^|_)(?:${[
+    "name|username|namespace|workspace|ref|from|selector|file|filename|path|dir|directory|location|env|var|stdin",
+    "url|uri|endpoint|host|port|server|domain|region|issuer|audience|scope|realm|role|account|signin",
+    "kind|type|mode|method|mechanism|class|provider|store|backend|source|strategy|policy|format|encoding|algorithm",
+    "enabled|required|version|description|property|operator|effect|image|repository|tag",
+    "ttl|timeout|interval|expiry|expiration|lifetime|duration|second|minute|hour|day|length|size|count|limit",
+  ].join("|")})s?_$`,
+);
+
+/** Names of Secrets, names of keys in a Secret, and keys and tokens that open nothing. */
+const notSecret =
+  /(?:^|_)existing_?(?:[a-z]{1,20}_){0,3}secret|secret_key_ref_|(?:pull|tls|ca|cert|certificate|password|credentials?)_?secrets?_$|(?:password|topology|label|values|public|partition|sort|primary|foreign|cache|idempotency)_?keys?_$|(?:page|next|continuation|idempotency|max)_?tokens?_$/;
+
+const isExempt = (name: string, words: string): boolean =>
+  notSecret.test(words) || name.endsWith("kubernetes.io/auth-secret");
+
+function promisesSecret(name: string, words: string): boolean {
+  const last = wordsOf(name.slice(name.lastIndexOf(".") + 1));
+  return secretWord.test(words) || settingWord.test(words) || authWord.test(last);
+}
+
+/** Whether a single value of this name is a secret: `PGPASSWORD`, `fs.s3a.secret.key`, but not `secretName` or `tokenFile`. */
+export function isSecretName(name: string): boolean {
+  if (!secretHint.test(name)) return false;
+  const words = wordsOf(name);
+  return secretAddress.test(words) || (promisesSecret(name, words) && !isAboutSecret(name));
+}
+
+/** Whether a value of this name stays readable among secrets, as `mountPath` does under `credentials`. */
+export function isAboutSecret(name: string): boolean {
+  const words = wordsOf(name);
+  return !secretAddress.test(words) && (aboutWord.test(words) || isExempt(name, words));
+}
+
+/** Whether a map of this name points to a secret that is kept elsewhere: `secretKeyRef`, `valueFrom`, `existingSecret`. */
+export function isReferenceName(name: string): boolean {
+  const words = wordsOf(name);
+  return /(?:^|_)(?:refs?|from|selectors?)_$/.test(words) || isExempt(name, words);
+}
+
+/** Whether a map of this name holds secrets under names of any kind: `credentials`, `secretEnv`. */
+export function isSecretMapName(name: string): boolean {
+  return secretHint.test(name) && promisesSecret(name, wordsOf(name)) && !isReferenceName(name);
+}
+
+/** `--password X` takes a secret, and `--no-password X` does not. */
+export function isSecretFlag(word: string): boolean {
+  return (
+    /^--?(?!(?:no|use|with|ask|prompt|enable|disable|skip|show|allow)-)[A-Za-z][\w.-]*$/.test(word) &&
+    isSecretName(word)
+  );
+}
+
+/**
+ * How surely a name in a log or a sentence is followed by a secret. After `secret:` or `token:` there is often a name or an
+ * error, so the value decides too.
+ */
+export function certaintyOf(name: string): "always" | "when-assigned" | "when-random" | "never" {
+  const words = wordsOf(name);
+  if (!secretWord.test(words) || isAboutSecret(name)) return "never";
+  const letters = words.replaceAll("_", "");
+  if (password.test(letters)) return "always";
+  return /(?:secret|token|credentials?|(?:access|secret|account)key)$/.test(letters) ? "when-assigned" : "when-random";
+}
+
+const password =
+  /(?:passw(?:or)?d|passphrase|pwd|requirepass|masterauth|apikey|privatekey|secretaccesskey|clientsecret|(?:access|auth|api|refresh|session|bearer)token)$/;
+
+/** A mask of the bot's own, or a word of a card for a missing value. */
+export const maskStart = /^(?:\*\*\*|\\?\[redacted|\((?:absent|hidden|removed)[),])/;
+
+const wholeMask = /^(?:\*+(?: \([0-9a-f]{12}\))?|\[redacted(?:: [\w ]+)?\]|\((?:absent|hidden|removed)[\w ,]*\))$/;
+const switchWord = /^(?:|true|false|yes|no|on|off|null|none|nil|<nil>|undefined|~|[|>][+-]?|\{\}|\[\])$/i;
+const placeholder = /^(?:\$[A-Z_][A-Z0-9_]*$|\$\d$|\$\{(?:env:|file:)?[\w./-]+\}$|\$\([\w<]|\$?\{\{)/;
+/** Base64 may begin with a slash too, but hardly with a lower-case word after it. */
+const path = /^(?:file:\/\/|[.~]{0,2})\/[a-z][a-z0-9._-]{2,}\/[\w./@-]*$/;
+
+/** A boolean, a path, a variable or template that stands for the value, or a mask. */
+export function isHarmless(value: string): boolean {
+  if (value.length > 300) return false;
+  return switchWord.test(value) || placeholder.test(value) || path.test(value) || wholeMask.test(value);
+}
+
+/** Whether it reads as a name or a word that a person chose: `db-login-v2`, `DB_PASSWORD`, `Expired`. */
+export function isPlainName(value: string): boolean {
+  if (value.length > 300) return false;
+  return value.split(/[-_.:/]/).every((part) => /^(?:[A-Z]?[a-z]{0,20}|[A-Z]{1,20}|\d{1,10}|[a-z\d]{1,3})$/.test(part));
+}

@@ -1,0 +1,33 @@
+// Tags the secrets on both sides of a difference when it is shown. What is stored, digested and sent stays exact.
+import { randomBytes } from "node:crypto";
+import type { Json, JsonObject } from "../core/json.ts";
+import { tagFields, tagSecret } from "./redact.ts";
+
+/** A process has one, so that no code can show a difference without it. It is random until the bot sets its own. */
+let processKey: Uint8Array | null = null;
+
+/** With the bot's kept key, a card and its form have the same tags on every replica and after a restart. */
+export function setDiffTagKey(key: Uint8Array): void {
+  processKey = key;
+}
+
+/** One side of the thing of this name. A secret that changes has another tag on the other side. */
+export function redactSide<T extends Json>(name: string, side: T): T {
+  return tagFields(side, tagKey(), `diff of ${name}`);
+}
+
+/** The same for a manifest that no cluster has returned: a Secret in it still has its values. */
+export function redactManifest(name: string, manifest: JsonObject): JsonObject {
+  return redactSide(name, tagSecret(manifest, tagKey()));
+}
+
+/** In the bot's configuration only runbooks hold objects for a cluster. Elsewhere approvers must read keys such as `credential`. */
+export function withoutRunbookSecrets(config: JsonObject): JsonObject {
+  const { runbooks } = config;
+  return runbooks === undefined ? config : { ...config, runbooks: redactSide("runbooks", runbooks) };
+}
+
+function tagKey(): Uint8Array {
+  processKey ??= randomBytes(32);
+  return processKey;
+}

@@ -1,0 +1,230 @@
+// Runs every verb, by Slack and by MCP, on a demo full of marked passwords, and searches everything that left the bot.
+import assert from "node:assert/strict";
+import { subscribe } from "node:diagnostics_channel";
+import { createServer, type IncomingMessage } from "node:http";
+import type { AddressInfo } from "node:net";
+import { after, test } from "node:test";
+import { incidentSections } from "../../demo/incidents.ts";
+import { runbookSections } from "../../demo/runbooks.ts";
+import { accessSection } from "../../demo/sign-in/section.ts";
+import { startDemoSystems, systemSections, systemsRule } from "../../demo/systems.ts";
+import { openLog } from "../../src/cli/log.ts";
+import { verbs } from "../../src/commands/index.ts";
+import type { AnyAction } from "../../src/core/action.ts";
+import { agentReads } from "../../src/core/agent.ts";
+import { type Json, type JsonObject, textAt } from "../../src/core/json.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { parse } from "../../src/dispatch/parse/parse.ts";
+import { argumentName } from "../../src/server/mcp/read-command.ts";
+import { sharedAgentTown } from "../support/agents.ts";
+import { callTool, cursorOf } from "../support/mcp.ts";
+import { containerWith, filesWith, marker } from "../support/planted.ts";
+import { plantDemo, plantLogs } from "../support/planted-demo.ts";
+import { approve, cardOf, cardSays, oneApproval, requestIn, wordsOf } from "../support/talk.ts";
+import { ana, ben, chloe, dev, finn } from "../support/town.ts";
+
+/** The bodies that the servers of this process got, by port: Slack and its files, the outside systems, the tracker, traces. */
+const received = new Map<number, string[]>();
+subscribe("http.server.request.start", (message) => {
+  const { request } = message as { readonly request: IncomingMessage };
+  const port = request.socket.localPort ?? 0;
+  const all = received.get(port) ?? [];
+  received.set(port, all);
+  const own = all.push(request.url ?? "") - 1;
+  // A listener would take the body away from the server.
+  const push = request.push.bind(request);
+  request.push = (chunk: Buffer | null) => {
+    all[own] += chunk?.toString("latin1") ?? "";
+    return push(chunk);
+  };
+});
+
+const collector = createServer((request, response) => request.resume().on("end", () => response.end("{}")));
+await new Promise<void>((resolve) => collector.listen(0, "127.0.0.1", resolve));
+const tracesPort = (collector.address() as AddressInfo).port;
+const systems = await startDemoSystems(() => undefined);
+
+const job = {
+  template: {
+    spec: { restartPolicy: "Never", containers: [{ name: "load", image: "load:1", ...containerWith(marker) }] },
+  },
+};
+const runbook = {
+  name: "planted",
+  title: "Load",
+  version: 1,
+  account: "runbooks",
+  namespace: "data",
+  steps: [
+    { name: "load", create: { apiVersion: "batch/v1", kind: "Job", metadata: { name: "load-{{run}}" }, spec: job } },
+  ],
+};
+const sections = [
+  "  limits: { callsPerMinute: 1000, callsPerMinuteOfAgent: 1000, openProposals: 100, proposalsPerHour: 200 }\n",
+  `${accessSection}${runbookSections}  - ${JSON.stringify(runbook)}\n${incidentSections}${systemSections("production")}`,
+  "limits: { commandsPerMinute: 1000 }\n",
+];
+const logged: string[] = [];
+const town = await sharedAgentTown({
+  seed: plantDemo,
+  bot: {
+    openBroker: systems.openBroker,
+    log: openLog("debug", (line) => logged.push(line)),
+    pace: { take: () => 0, giveBack() {}, hold() {} },
+  },
+  config: (text) =>
+    `${oneApproval(text)}${sections.join("")}`
+      .replace("  rules:\n", `  rules:\n${systemsRule("groups: engineers")}`)
+      // A halt waits for an approval like any change, so that the verbs after it still make plans.
+      .replace(/ {4}- name: halt-at-once.*\n(?: {6}.*\n)+/, "")
+      .replace("operations:\n", `operations:\n  traces: { endpoint: "http://127.0.0.1:${tracesPort}/v1/traces" }\n`)
+      .replaceAll(/\$\{(\w+_PORT)\}/g, (_, name) => systems.named(name) ?? ""),
+});
+after(async () => {
+  await systems.stop();
+  collector.close().closeAllConnections();
+});
+const { slack, cluster } = town;
+
+/** What people and agents got directly, by the command. */
+const answers: (readonly [command: string, text: string])[] = [];
+const manifest = JSON.stringify({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "checkout-settings", namespace: "shop" },
+  data: filesWith(`${marker}2`),
+});
+
+/** The examples leave out these planted objects and forms. */
+const further: Readonly<Record<string, readonly string[]>> = {
+  describe: [
+    "data/cronjob/nightly-load",
+    "data/scheduledsparkapplication/daily-revenue",
+    "argocd/application/website",
+    "argocd/kustomization/newsletter",
+    "shop/configmap/checkout-settings",
+  ].map((one) => `describe ${one} --yaml`),
+  run: ["run data/cronjob/nightly-load --dry-run"],
+  delete: ["delete shop/deployment/recommendations", "delete argocd/application/website"],
+  apply: ["apply --conflicts take"],
+  runbooks: ["runbooks planted"],
+  "run runbook": ["run planted"],
+  schedule: ['schedule "run planted" daily at 02:00', 'schedule "run data/cronjob/nightly-load" daily at 02:00'],
+  call: [`call POST /cache/flush --dry-run --body '{"password":"${marker}-body"}'`],
+  followup: [`followup replace password=${marker}-ticket`],
+};
+const commandsOf = ({ name, examples }: AnyAction) => [...examples, ...(further[name] ?? [])];
+
+async function type(user: string, command: string): Promise<string> {
+  const [before, direct] = [slack.ephemerals(user).length, slack.directMessages(user).length];
+  const answer = () => slack.ephemerals(user)[before] ?? slack.directMessages(user)[direct];
+  const form = () => slack.openModalOf(user)?.view;
+  await slack.as(user).command("#general", "/ops", command);
+  await slack.waitUntil(() => answer() ?? form(), `an answer to ${command}`, 60_000);
+  const forms: unknown[] = [form()];
+  if (/^(apply|diff)/.test(command) && form() !== undefined) {
+    forms.push(await slack.as(user).submit({ manifest }));
+    await slack.waitUntil(
+      () => (JSON.stringify(form() ?? "").includes('"In progress"') ? undefined : true),
+      command,
+      60_000,
+    );
+    forms.push(form());
+  }
+  while (slack.modalsOf(user).length > 0) await slack.as(user).closeModal();
+  const text = `${wordsOf(answer() ?? { text: "", blocks: [] })}${JSON.stringify(forms)}`;
+  answers.push([command, text]);
+  return text;
+}
+
+async function ask(tool: string, args: JsonObject): Promise<Json> {
+  const agent = { url: town.mcpUrl, token: town.tokenFor(dev) };
+  const result = await callTool(agent, tool, args);
+  answers.push([`${tool} ${args.command ?? args.target ?? ""}`, JSON.stringify(result)]);
+  const cursor = cursorOf(result);
+  const id = textAt(result, "structuredContent", "plan_id");
+  if (cursor !== undefined)
+    await (id === "" ? ask(tool, { ...args, cursor }) : ask("get_plan", { plan_id: id, cursor }));
+  return result;
+}
+
+function toolArguments(command: string): JsonObject {
+  const parsed = parse(command, verbs);
+  assert.ok(!isRefusal(parsed), command);
+  const values = Object.entries(parsed.typed).map(([key, text]) => {
+    const param = parsed.action.params[key];
+    return [
+      argumentName(key),
+      param?.place === "switch" ? true : param !== undefined && "min" in param ? Number(text) : text,
+    ];
+  });
+  const namespace = parsed.namespace ? { namespace: parsed.namespace } : {};
+  return { ...Object.fromEntries(values), ...namespace, ...(parsed.action.name === "diff" ? { manifest } : {}) };
+}
+
+function leaks(places: readonly (readonly [string, string])[]): readonly string[] {
+  const found = new RegExp(`.{0,60}${marker}.{0,20}`, "g");
+  const leaky = places.filter(([, text]) => text.includes(marker));
+  return [...new Set(leaky.flatMap(([place, text]) => (text.match(found) ?? []).map((one) => `${place}: ${one}`)))];
+}
+
+test("Guarantee (secrets): No verb shows a planted password to people, agents, outside systems, logs or traces", async () => {
+  plantLogs(cluster, "shop");
+  await type(ana, "incident checkout is failing");
+  const id = requestIn(await type(ana, "run data/cronjob/nightly-load"));
+  const card = await cardOf(town, id);
+  await approve(town, ben, card);
+  await cardSays(town, card, /is (written|done)/);
+  const [made] = cluster.objects.list("Job", "data").filter((one) => JSON.stringify(one.metadata).includes(id));
+  assert.ok(JSON.stringify(made).includes(`"value":"${marker}-env"`), "the cluster gets the exact value");
+
+  const tried = [...verbs.values()].toSorted((a, b) => Number(a.kind === "own") - Number(b.kind === "own"));
+  for (const action of tried)
+    for (const example of commandsOf(action)) {
+      const command = example
+        .replaceAll("r-4k7m2qx", id)
+        .replaceAll("inc-12.3", "inc-1.1")
+        .replaceAll("inc-12", "inc-1");
+      await type(action.name === "logout" ? chloe : action.kind === "change" ? finn : ana, command);
+      if (agentReads.some((name) => name === action.name)) await ask(action.name, toolArguments(command));
+      if (action.kind !== "change") continue;
+      await ask("propose_change", {
+        command: command.replace(/ because .*/, ""),
+        reason: "to see",
+        ...(action.name === "apply" ? { manifest } : {}),
+      });
+    }
+  for (const command of ["incident report inc-1", "incident timeline inc-1", `request ${id}`]) await type(ana, command);
+  await slack.as(ben).openHome();
+  await slack.waitForHome(ben);
+  await town.stopBot();
+
+  const own = [cluster.url, town.mcpUrl].map((url) => Number(new URL(url).port));
+  const sent = [...received].flatMap(([port, all]) =>
+    own.includes(port) ? [] : all.map((text) => [`port ${port}`, text] as const),
+  );
+  const audit = (await town.records()).map((record) => [record.code, JSON.stringify(record)] as const);
+  if (process.env.DUMP)
+    (await import("node:fs")).writeFileSync(process.env.DUMP, JSON.stringify({ answers, sent, logged }));
+  assert.deepEqual(leaks([...answers, ...sent, ...audit, ...logged.map((line) => ["log", line] as const)]), []);
+
+  // The search would pass on a bot that refuses everything, or where nothing is listened to.
+  const tagged = [...answers, ...sent].filter(([, text]) => text.includes("*** (")).map(([place]) => place);
+  for (const place of [
+    "describe checkout",
+    "helm values",
+    "helm diff",
+    "apply",
+    "diff",
+    "rollback",
+    "propose_change run",
+    "propose_change spark rerun",
+    "propose_change delete",
+    `port ${new URL(slack.url).port}`,
+  ])
+    assert.ok(
+      tagged.some((one) => one.startsWith(place)),
+      `${place} showed no tag`,
+    );
+  for (const port of [tracesPort, Number(systems.named("GITHUB_ISSUES_PORT"))]) assert.ok(received.has(port));
+});
