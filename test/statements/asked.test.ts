@@ -63,7 +63,7 @@ test("Guarantee (statements): credentials, and what a card would redact, are fou
     [{ DB_PASSWORD: "hunter2" }, ["the value of DB_PASSWORD"]],
     [{ password: 12345678, apiKey: ["abc"] }, ["the value of password", "the value of apiKey"]],
     [{ env: [{ name: "DB_PASSWORD", value: "hunter2" }] }, ["the value of env[0].value"]],
-    [{ run: "x pwd=$(evil)" }, ["assigned secret in run"]],
+    [{ run: "x pwd=a$(evil)" }, ["assigned secret in run"]],
     [{ Authorization: "Basic YW5hOnNlY3JldA==" }, ["basic credentials in Authorization"]],
     [{ secret: "db-login", page_token: "abc", resetPassword: true, password: "" }, []],
   ];

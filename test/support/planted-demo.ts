@@ -31,7 +31,7 @@ export async function plantDemo({ cluster, directory }: Town): Promise<void> {
   for (const seed of [seedRollouts, seedSpark, seedQueryCluster]) seed(objects);
   seedQuality(objects, Date.now());
   seedStorefront(objects, clusterGroup("engineers"));
-  for (const object of [...helmSample(), ...releases(), ...mayReadAll]) objects.put(object as Patch);
+  for (const object of [...helmSample(), ...releases(), ...rights]) objects.put(object as Patch);
   await startPortal(objects, DEMO_ACCOUNT)();
   await (await startControllers(plantApps(cluster, directory), 60_000, assert.ifError)).stop();
   const edit = (kind: string, patchOf: (object: JsonObject) => JsonObject) => {
@@ -84,13 +84,13 @@ function releases(): readonly JsonObject[] {
 }
 
 const rbac = "rbac.authorization.k8s.io";
-const metadata = { name: "read-all" };
-const mayReadAll: readonly JsonObject[] = [
+const metadata = { name: "every-kind" };
+const rights: readonly JsonObject[] = [
   {
     apiVersion: `${rbac}/v1`,
     kind: "ClusterRole",
     metadata,
-    rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["get", "list", "watch"] }],
+    rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["get", "list", "watch", "patch", "delete"] }],
   },
   {
     apiVersion: `${rbac}/v1`,

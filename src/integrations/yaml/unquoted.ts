@@ -11,8 +11,9 @@ const isOpen = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
 const ofValue = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;
 
 export function withoutValues(text: string, refusal: Refusal): Refusal {
-  const { message, hint } = withoutSecretData(text, refusal);
-  return { ...refusal, message: withoutSecretsOf(text, message), hint: withoutSecretsOf(text, hint) };
+  const said = withoutSecretData(text, refusal);
+  const [message, hint] = [withoutSecretsOf(text, said.message), withoutSecretsOf(text, said.hint)];
+  return message === said.message && hint === said.hint ? said : { ...said, message, hint };
 }
 
 /** The same refusal where the text can have no Secret. */
