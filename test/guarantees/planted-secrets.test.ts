@@ -118,7 +118,7 @@ async function type(user: string, command: string): Promise<string> {
   const answer = () => slack.ephemerals(user)[before];
   const form = () => slack.openModalOf(user)?.view;
   await slack.as(user).command("#general", "/ops", command);
-  await slack.waitUntil(() => answer() ?? form(), `an answer to ${command}`, 20_000).catch(() => console.log("DEBUG no answer", command));
+  await slack.waitUntil(() => answer() ?? form(), `an answer to ${command}`, 60_000);
   const forms: unknown[] = [form()];
   if (/^(apply|diff)/.test(command) && form() !== undefined) {
     forms.push(await slack.as(user).submit({ manifest }));
@@ -182,7 +182,6 @@ function leaks(places: readonly (readonly [string, string])[]): readonly string[
 }
 
 test("Guarantee (secrets): No verb shows a planted password to people, agents, outside systems, logs or traces", async () => {
-  console.log("DEBUG", process.cpuUsage());
   plantLogs(cluster, "shop");
   await type(ana, "incident checkout is failing");
   const id = requestIn(await type(finn, "run data/cronjob/nightly-load"));
@@ -208,7 +207,6 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
   for (const command of ["incident report inc-1", "incident timeline inc-1"]) await type(ana, command);
   await slack.as(ben).openHome();
   await slack.waitForHome(ben);
-  console.log("DEBUG", process.cpuUsage());
   await town.stopBot();
 
   const own = [cluster.url, town.mcpUrl].map((url) => Number(new URL(url).port));
@@ -216,8 +214,6 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
     own.includes(port) ? [] : all.map((text) => [`port ${port}`, text] as const),
   );
   const audit = (await town.records()).map((record) => [record.code, JSON.stringify(record)] as const);
-  if (process.env.DUMP)
-    (await import("node:fs")).writeFileSync(process.env.DUMP, JSON.stringify({ answers, sent, logged }));
   assert.deepEqual(leaks([...answers, ...sent, ...audit, ...logged.map((line) => ["log", line] as const)]), []);
 
   // The search would pass on a bot that refuses everything, or where nothing is listened to.
