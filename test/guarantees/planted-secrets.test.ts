@@ -196,13 +196,19 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
   for (const command of [`followup inc-1 replace password=${marker}-ticket`, "followup ticket inc-1.1"])
     await type(ana, command);
 
-  const ours: Readonly<Record<string, string>> = { "r-4k7m2qx": id, "inc-12.3": "inc-1.1", "inc-12": "inc-1", U024BE7LH: ben };
+  const ours: Readonly<Record<string, string>> = {
+    "r-4k7m2qx": id,
+    "inc-12.3": "inc-1.1",
+    "inc-12": "inc-1",
+    U024BE7LH: ben,
+  };
   const withOurs = (example: string) => example.replace(/r-4k7m2qx|inc-12(\.3)?|U024BE7LH/g, (one) => ours[one] ?? one);
   // Verbs such as `logout` and `incident resolve` come last.
   for (const action of [...verbs.values()].toSorted((a, b) => Number(a.kind === "own") - Number(b.kind === "own"))) {
     const [first = action.name, second] = action.examples.map(withOurs);
     const isRefused = (await run(action, first)).startsWith("⛔");
-    for (const command of [...(isRefused && second ? [second] : []), ...(further[action.name] ?? [])]) await run(action, command);
+    for (const command of [...(isRefused && second ? [second] : []), ...(further[action.name] ?? [])])
+      await run(action, command);
   }
   for (const command of ["incident report inc-1", "incident timeline inc-1"]) await type(ana, command);
   await slack.as(ben).openHome();
@@ -221,10 +227,11 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
   for (const place of [
     "describe checkout",
     "helm values",
-    
+
     "apply",
     "diff",
-    "propose_change rollback", "propose_change run planted",
+    "propose_change rollback",
+    "propose_change run planted",
     "propose_change run",
     "propose_change spark rerun",
     "propose_change delete",
@@ -236,5 +243,8 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
     );
   assert.ok(received.has(tracesPort), "no trace was sent");
   assert.match(String(received.get(Number(systems.named("GITHUB_ISSUES_PORT")))), /replace password=.*redacted/);
-  assert.deepEqual(answers.filter(([, text]) => text.includes("Refused: busy")), []);
+  assert.deepEqual(
+    answers.filter(([, text]) => text.includes("Refused: busy")),
+    [],
+  );
 });
