@@ -135,7 +135,7 @@ function isSecret(text: string, found: Assignment, { value, kind }: { value: Ext
   if (form === "equals" && certaintyOf(name) !== "when-random") return true;
   if (certaintyOf(name) === "always" || (form === "flag" && certaintyOf(name) === "when-assigned"))
     return !isSentence(text, value);
-  return !isPlainName(written.split(" ", 1)[0]?.replace(/[,!?)]$/, "") ?? "");
+  return !isPlainName(written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "");
 }
 
 /** `bad password: connection refused` goes on in words. */

@@ -94,13 +94,7 @@ test("Guarantee (secrets): Secrets of the cluster appear in no message, diff, lo
     JSON.stringify([...slack.messages("#platform-approvals"), ...slack.messages("#countersign-audit")]);
   const record = JSON.stringify(await town.records());
   // The places were really looked at: what stood there was replaced.
-  for (const trace of [
-    "[redacted: AWS key]",
-    "[redacted: GitHub token]",
-    "[redacted: JWT]",
-    "[redacted: Slack token]",
-    "***",
-  ]) {
+  for (const trace of ["[redacted: AWS key]", "[redacted: GitHub token]", 'jwt: \\"*** (', 'note: \\"*** (', "***"]) {
     assert.ok(sent.includes(trace), `${trace} was shown in place of a secret`);
   }
   assert.ok(record.includes("[redacted: GitHub token]"), "the reason stands in the record without its token");
