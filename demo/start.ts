@@ -11,10 +11,10 @@ import { claim } from "./claim.ts";
 import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
 import { helmSample } from "./cluster/seed/helm.ts";
-import { queryWorkers, seedQueryCluster } from "./cluster/seed/query-cluster.ts";
+import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
 import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
 import { seedRollouts } from "./cluster/seed/rollouts.ts";
-import { galleryPercent, seedStorefront } from "./cluster/seed/storefront.ts";
+import { seedStorefront } from "./cluster/seed/storefront.ts";
 import { type DemoCluster, keepConfig } from "./config.ts";
 import { appRights } from "./gitops/seed.ts";
 import { plantApps, startControllers } from "./gitops/start.ts";
@@ -30,7 +30,7 @@ import { startDemoSignIn } from "./sign-in/start.ts";
 import { startLocalSlack } from "./slack/start.ts";
 import { seedSpark } from "./spark/seed.ts";
 import { startDemoSystems } from "./systems.ts";
-import { troubleIn } from "./trouble.ts";
+import { troubleOf } from "./trouble.ts";
 import { welcomeText } from "./welcome.ts";
 
 export interface DemoOptions {
@@ -114,12 +114,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       ...(signIn === null ? {} : { signIn: signIn.slack }),
     });
     closing.push(() => slack.stop());
-    const systems = await startDemoSystems(() => {
-      if (sample === null) return undefined;
-      const trouble = troubleIn(sample.objects);
-      const workers = { queryWorkers: queryWorkers(sample.objects) };
-      return trouble && { ...trouble, ...workers, galleryPercent: galleryPercent(sample.objects) };
-    });
+    const systems = await startDemoSystems(() => (sample === null ? undefined : troubleOf(sample.objects)));
     closing.push(() => systems.stop());
     const identity = signIn?.secrets ?? null;
     const { named, openBroker } = systems;

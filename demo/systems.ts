@@ -66,11 +66,14 @@ export const trackerSetting = `  tracker: # answered by the demo itself, which s
 `;
 
 /** `trouble`: what the sample cluster has been through, asked at each call. */
-export async function startDemoSystems(trouble: () => StandInCall["trouble"]): Promise<DemoSystems> {
+export async function startDemoSystems(
+  trouble: () => StandInCall["trouble"],
+  now = () => Date.now(),
+): Promise<DemoSystems> {
   const started = await Promise.all(
     [...shown.filter(isOverHttps), githubIssues].map(async (system) => ({
       variable: variableOf(system),
-      server: await serve(await system.standIn(), trouble),
+      server: await serve(await system.standIn(), trouble, now),
     })),
   );
   const ports = new Map(
@@ -95,10 +98,12 @@ export async function startDemoSystems(trouble: () => StandInCall["trouble"]): P
 async function serve(
   { answer }: Pick<StandIn<unknown>, "answer">,
   trouble: () => StandInCall["trouble"],
+  now: () => number,
 ): Promise<Server> {
   const server = createServer((request, response) => {
     const since = trouble();
-    const told: StandIn["answer"] = (call) => answer(since === undefined ? call : { ...call, trouble: since });
+    const told: StandIn["answer"] = (call) =>
+      answer({ ...call, nowMs: now(), ...(since !== undefined && { trouble: since }) });
     void answered(request, told).then(({ status, headers, body, text = JSON.stringify(body ?? null) }) => {
       response.writeHead(status, { "content-type": "application/json", ...headers });
       response.end(text);

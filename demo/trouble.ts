@@ -2,7 +2,15 @@
 import type { StandInCall } from "../src/integrations/system/stand-in.ts";
 import { asNumber, asObjects, asString, at } from "./cluster/json.ts";
 import type { ObjectAccess } from "./cluster/objects.ts";
+import { queryWorkers } from "./cluster/seed/query-cluster.ts";
 import { BROKEN_CHECKOUT } from "./cluster/seed/shop.ts";
+import { galleryPercent } from "./cluster/seed/storefront.ts";
+
+/** Everything about the sample cluster that the fake systems' answers depend on. */
+export function troubleOf(objects: ObjectAccess): StandInCall["trouble"] {
+  const trouble = troubleIn(objects);
+  return trouble && { ...trouble, queryWorkers: queryWorkers(objects), galleryPercent: galleryPercent(objects) };
+}
 
 export function troubleIn(objects: ObjectAccess): StandInCall["trouble"] {
   const broken = objects

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { localClock } from "./clock.ts";
 import { isConfigErrors } from "./config/load.ts";
 import type { ConfigErrors } from "./config/problem.ts";
+import { mcpPath } from "./core/agent-oauth.ts";
 import type { Config } from "./core/config.ts";
 import type { RequestId } from "./core/ids.ts";
 import { firstRefusal, type Refusing } from "./core/parts.ts";
@@ -22,6 +23,7 @@ import { pollDeployments } from "./dispatch/deployments/job.ts";
 import type { Dispatch } from "./dispatch/dispatch.ts";
 import { guardedStore } from "./dispatch/privacy/guarded-store.ts";
 import { connectSlack } from "./integrations/slack/connect.ts";
+import { slackPath } from "./integrations/slack/http-receiver.ts";
 import type { Pace } from "./integrations/slack/outbox/pace.ts";
 import { openAgents } from "./main/agents.ts";
 import { serviceRoutes } from "./main/approval-service.ts";
@@ -84,6 +86,8 @@ export interface Bot {
   readonly port: number | null;
   /** Where health, readiness and metrics are told; null where the port was taken. */
   readonly operationsPort: number | null;
+  /** Every path that it answers on either port. `:id` stands for any one part. */
+  readonly paths: readonly string[];
   /** Resolves with Slack's reason when the connection ended for good. */
   readonly ended: Promise<string>;
   /** The kubeconfig of a token grant, for its holder, once. Whoever calls it has asked for the holder's sign-in before. */
@@ -236,17 +240,15 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   const { pace } = opening.options;
   const jobs = startWorkers(base, { record, workspace, identity, dispatch, operations, queue, pruning, pace });
   const agents = openAgents(base, dispatch, identity.accountOf);
-  const routed = answering(
-    [
-      ...identity.routes,
-      ...agents.routes,
-      ...admissionRoutes(dispatch.handling.deps),
-      webhookRoute(base, dispatch),
-      deploymentRoute(dispatch),
-      ...serviceRoutes(base, dispatch),
-    ],
-    base.log,
-  );
+  const routes = [
+    ...identity.routes,
+    ...agents.routes,
+    ...admissionRoutes(dispatch.handling.deps),
+    webhookRoute(base, dispatch),
+    deploymentRoute(dispatch),
+    ...serviceRoutes(base, dispatch),
+  ];
+  const routed = answering(routes, base.log);
   const answer: Answering = (request, response) => agents.answer(request, response) || routed(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
   const isOneOfSome = base.database !== null && workspace.reached.mode === "socket";
@@ -280,7 +282,9 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
     await stop();
   };
   const { handOverKubeconfig } = dispatch;
+  const ofSlack = connection.mode === "socket" ? [] : [slackPath];
   return {
+    paths: [...new Set([...routes.map(({ path }) => path), mcpPath, ...ofSlack, ...operations.paths])],
     ...{
       port,
       operationsPort,

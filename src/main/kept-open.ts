@@ -45,6 +45,9 @@ export async function keptOpen(open: () => Promise<OneRun>, log: Log): Promise<B
     get operationsPort() {
       return current.operationsPort;
     },
+    get paths() {
+      return current.paths;
+    },
     ended: ended.promise,
     handOverKubeconfig: (grant, toUserId) => current.handOverKubeconfig(grant, toUserId),
     queue: () => current.queue(),

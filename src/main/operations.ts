@@ -22,7 +22,8 @@ import { measuredStore, type StoreWatch } from "../metrics/measured-store.ts";
 import { measuredSurface } from "../metrics/measured-surface.ts";
 import { type Metrics, makeMetrics } from "../metrics/registry.ts";
 import { type Sources, scrape } from "../metrics/scrape.ts";
-import { listenForOperations } from "../server/operations/listen.ts";
+import { type Answers, listenForOperations } from "../server/operations/listen.ts";
+import { healthPath } from "../server/operations/messages.ts";
 import { readiness, type Standing } from "../server/operations/ready.ts";
 import type { WebResponse } from "../server/route.ts";
 import { type OpenTracing, openTracing } from "../tracing/open.ts";
@@ -34,6 +35,8 @@ import { tellOperators } from "./tell-operators.ts";
 
 export interface Operations {
   readonly health: Health;
+  /** What its port answers. */
+  readonly paths: readonly string[];
   measuredStore(store: Store): Store;
   measuredSurface(surface: Surface): Surface;
   /** Where time goes, for whoever collects traces; does nothing where nobody does. */
@@ -84,13 +87,14 @@ export async function openOperations(base: Base): Promise<Operations> {
   let watch: HealthWatch | null = null;
   let sources: Sources | null = null;
   const health: Health = { parts: () => watch?.parts() ?? [] };
+  const answers: Answers = {
+    "/readyz": (query) => readiness({ notServing, parts: health.parts() }, query),
+    "/metrics": () => metricsNow(metrics, sources),
+  };
   const listening = listenForOperations({
     ...{ host: config.operations.host, port: config.operations.port, log },
     compileCache: process.env.NODE_COMPILE_CACHE,
-    answers: {
-      "/readyz": (query) => readiness({ notServing, parts: health.parts() }, query),
-      "/metrics": () => metricsNow(metrics, sources),
-    },
+    answers,
   });
   closing.add(async () => {
     await (await listening).close();
@@ -99,7 +103,9 @@ export async function openOperations(base: Base): Promise<Operations> {
   const tracing = await tracingOf(base);
   const last: LastSeen = { commitFailed: false, traffic: silent(clock.now()) };
   return {
-    ...{ health, spans: tracing ?? noSpans },
+    health,
+    paths: [healthPath, ...Object.keys(answers)],
+    spans: tracing ?? noSpans,
     ...instruments(metrics, tracing, { last, clock }),
     startWaits(why) {
       if (isStarting) notServing = { says: `The bot is starting and waits for Slack: ${why}.`, since: startedAt };

@@ -11,21 +11,26 @@ import { type Flag, type Usage, usagesIn } from "./usages.ts";
 /** What every command says of a word that it does not know. */
 const unknown = /unknown option|has no flag|is not a command|there is no command|unexpected argument/i;
 
-for (const { name, names } of releases) {
-  for (const usage of usagesIn(names.commandLine)) {
-    const flags = usage.flags.map((flag) => flag.name).join(" ");
-    test(`${name}: countersign ${usage.words.join(" ")} ${flags}`.trimEnd(), async (t) => {
-      const nowhere = join(temporaryDirectory(t), "nowhere");
-      for (const flag of usage.flags) {
-        const said = await typed(usage, flag, nowhere);
-        assert.doesNotMatch(said, unknown, `${flag.name} is not known any more`);
-        // A flag that is only stepped over, since something else was wrong before it was read, would prove nothing.
-        if (flag.name !== "--config" && flag.value !== null)
-          assert.match(await typed(usage, { ...flag, name: "--no-such-flag" }, nowhere), unknown, flag.name);
-      }
-      assert.doesNotMatch(await typed(usage, null, nowhere), unknown);
-    });
-  }
+/** Each usage once, under the first release that had it. */
+const usages = new Map(
+  releases
+    .toReversed()
+    .flatMap(({ name, names }) => usagesIn(names.commandLine).map((usage) => [usage.text, { name, usage }] as const)),
+);
+
+for (const { name, usage } of usages.values()) {
+  const flags = usage.flags.map((flag) => flag.name).join(" ");
+  test(`${name}: countersign ${usage.words.join(" ")} ${flags}`.trimEnd(), async (t) => {
+    const nowhere = join(temporaryDirectory(t), "nowhere");
+    for (const flag of usage.flags) {
+      const said = await typed(usage, flag, nowhere);
+      assert.doesNotMatch(said, unknown, `${flag.name} is not known any more`);
+      // A flag that is only stepped over, since something else was wrong before it was read, would prove nothing.
+      if (flag.name !== "--config" && flag.value !== null)
+        assert.match(await typed(usage, { ...flag, name: "--no-such-flag" }, nowhere), unknown, flag.name);
+    }
+    assert.doesNotMatch(await typed(usage, null, nowhere), unknown);
+  });
 }
 
 /** Every file that is named is missing, so that each command ends before it does anything. */
@@ -37,7 +42,10 @@ async function typed({ words, operands, flags }: Usage, flag: Flag | null, nowhe
     ...operands.map((operand) => (operand === "VERB" ? "status" : operand === "REQUEST" ? "r-4k7m2qx" : nowhere)),
     ...given.flatMap(({ name, value }) => (value === null ? [name] : [name, valueFor(value, nowhere)])),
   ];
-  const env = words[0] === "audit" ? {} : { COUNTERSIGN_CONFIG: nowhere };
+  // With a bot too many it ends at once. Otherwise it would serve this process's standard input.
+  if (words[0] === "mcp") argv.push(nowhere, nowhere);
+  // `logout` must not find the sign-ins of whoever runs the tests.
+  const env = { XDG_CONFIG_HOME: nowhere, ...(words[0] === "audit" ? {} : { COUNTERSIGN_CONFIG: nowhere }) };
   if (words[0] === "start" || words[0] === "reaper") return saidByLog(argv, env);
   const { out, err } = await runCli(argv, env);
   return `${out}${err}`;

@@ -9,6 +9,7 @@ import { compileSchema } from "../../src/config/compile-schema.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import type { Json, JsonObject } from "../../src/core/json.ts";
 import { isJsonObject } from "../../src/core/json.ts";
+import { sections } from "../../src/integrations/index.ts";
 import { runCli } from "../cli/capture.ts";
 import { documentsOf } from "./documents.ts";
 import { releases } from "./releases.ts";
@@ -22,7 +23,7 @@ for (const { name, directory, names, text } of releases) {
     const untried = new Set(documents.map(({ at }) => at).filter((at) => !tried.has(at)));
     assert.deepEqual([...untried], [], "keys without a document that the release took");
     const refused = taken.flatMap(({ at, value }) => {
-      const { problems } = checkShape(value);
+      const { problems } = checkShape(value, sections);
       return problems.length === 0 ? [] : [`${at}: ${problems.map(({ says }) => says).join(" ")}`];
     });
     assert.deepEqual([...new Set(refused)], []);

@@ -1,20 +1,31 @@
 // What a release stored opens whole: its log, requests, grants, freezes and links, and what waited goes on.
+import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve, cardSays } from "../support/talk.ts";
 import { ben, chloe } from "../support/town.ts";
 import { keptDemo } from "./kept-demo.ts";
-import { assertNamed, newestCard, replaced, stoppedAt, tellsKeptStory } from "./kept-story.ts";
-import { releaseIn } from "./releases.ts";
+import { releaseIn, releases } from "./releases.ts";
+import { stories } from "./stories.ts";
+import { describeStory } from "./story.ts";
+import { assertNamed, newestCard, replaced } from "./story-3b64685.ts";
 
-const release = releaseIn("3b64685");
-tellsKeptStory("a file", async (t) => {
-  const demo = await keptDemo(t, release, { stoppedAt });
-  await demo.open();
-  return demo;
+for (const [name, parts] of Object.entries(stories))
+  describeStory(
+    `${name}, kept in a file`,
+    async (t) => {
+      const demo = await keptDemo(t, releaseIn(name));
+      await demo.open();
+      return demo;
+    },
+    parts,
+  );
+
+test("each release has tests of what it stored", () => {
+  assert.deepEqual(Object.keys(stories).toSorted(), releases.map(({ name }) => name).toSorted());
 });
 
 test("what would do or risk something else today is asked anew, and the difference is named", async (t) => {
-  const other = await keptDemo(t, release, { stoppedAt });
+  const other = await keptDemo(t, releaseIn("3b64685"));
   // The same comes of a rule that was mended: a fact that the approvers of then read is none any more.
   const search = other.cluster.objects.get({ kind: "Deployment", namespace: "shop", name: "search" });
   if (search === undefined) throw new Error("the sample cluster has no search");

@@ -43,6 +43,8 @@ function referred(reference: string, where: Where): readonly Sample[] {
 function ofType(type: string, schema: Schema, where: Where): readonly Sample[] {
   const as = (values: readonly Json[]) => values.map((value) => ({ at: where.at, value }));
   switch (type) {
+    case "null":
+      return as([null]);
     case "boolean":
       return as([true, false]);
     case "integer":

@@ -3,14 +3,20 @@ import assert from "node:assert/strict";
 import { runCli } from "../cli/capture.ts";
 import { freshDatabase } from "../postgres/fresh.ts";
 import { keptDemo } from "./kept-demo.ts";
-import { stoppedAt, tellsKeptStory } from "./kept-story.ts";
 import { releaseIn } from "./releases.ts";
+import { stories } from "./stories.ts";
+import { describeStory } from "./story.ts";
 
-tellsKeptStory("PostgreSQL", async (t) => {
-  const databaseUrl = await freshDatabase(t);
-  const demo = await keptDemo(t, releaseIn("3b64685"), { stoppedAt, databaseUrl });
-  const moved = await runCli(["move", "--config", demo.configFile], { DATABASE_URL: databaseUrl });
-  assert.equal(moved.code, 0, moved.err + moved.out);
-  await demo.open();
-  return demo;
-});
+for (const [name, parts] of Object.entries(stories))
+  describeStory(
+    `${name}, kept in PostgreSQL`,
+    async (t) => {
+      const databaseUrl = await freshDatabase(t);
+      const demo = await keptDemo(t, releaseIn(name), { databaseUrl });
+      const moved = await runCli(["move", "--config", demo.configFile], { DATABASE_URL: databaseUrl });
+      assert.equal(moved.code, 0, moved.err + moved.out);
+      await demo.open();
+      return demo;
+    },
+    parts,
+  );

@@ -4,21 +4,20 @@ import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { parse } from "yaml";
-import { rereading } from "../../demo/bot.ts";
 import { eventKinds } from "../../src/audit/events/index.ts";
 import { compileSchema } from "../../src/config/compile-schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import type { Schema } from "../../src/core/settings.ts";
-import { startBot } from "../../src/main.ts";
+import type { Bot } from "../../src/main.ts";
 import type { FamilyName } from "../../src/metrics/families.ts";
 import { type Metrics, makeMetrics } from "../../src/metrics/registry.ts";
 import { runCli } from "../cli/capture.ts";
-import { silent, temporaryDirectory } from "../store/samples.ts";
-import { ana, identitySecrets } from "../support/town.ts";
+import { temporaryDirectory } from "../store/samples.ts";
+import { ana } from "../support/town.ts";
 import { documentsOf } from "./documents.ts";
 import { keptDemo } from "./kept-demo.ts";
-import { stoppedAt } from "./kept-story.ts";
 import { releaseIn, releases } from "./releases.ts";
+import { startWithAllRoutes } from "./routes.ts";
 
 const endings: (() => Promise<void>)[] = [];
 after(async () => {
@@ -26,27 +25,35 @@ after(async () => {
 });
 const ending = { after: (end: () => Promise<void>) => void endings.push(end) };
 
+/** The operating system and Node give these their meaning. */
+const notOurs = ["PATH", "NODE_COMPILE_CACHE"];
+
+// Each is made once for all releases.
+let allRoutes: Promise<Bot> | undefined;
+let variables: Promise<ReadonlySet<string>> | undefined;
+
+/** Whether a port has a handler for it: a stranger may be refused, but not told that there is no such path. */
+async function isAnswered({ port, operationsPort }: Bot, route: string): Promise<boolean> {
+  const path = route.replace(":id", "r-fs5920s");
+  const tried = [port, operationsPort].flatMap((one) =>
+    ["GET", "POST"].map((method) => fetch(`http://127.0.0.1:${one}${path}`, { method, redirect: "manual" })),
+  );
+  return (await Promise.all(tried)).some(({ status }) => ![404, 405, 500].includes(status));
+}
+
+test("each path that the bot lists is answered, and no other", async () => {
+  allRoutes ??= startWithAllRoutes(ending);
+  const bot = await allRoutes;
+  for (const path of bot.paths) assert.ok(await isAnswered(bot, path), path);
+  assert.equal(await isAnswered(bot, "/no-such-path"), false);
+});
+
 for (const { name, names, json, text } of releases) {
   test(`${name}: each path of its web servers is answered, and each metric told with its labels`, async () => {
-    const demo = await keptDemo(ending, releaseIn("3b64685"), { stoppedAt });
-    const { botToken, signingSecret, apiUrl } = demo.slack;
-    const bot = await startBot({
-      ...{ ...rereading(demo.configFile), ...demo.options, log: silent },
-      secrets: { botToken, signingSecret, appToken: null, apiUrl, identity: identitySecrets },
-    });
-    endings.unshift(() => bot.stop());
-    const addresses = [bot.port, bot.operationsPort].map((port) => `http://127.0.0.1:${port}`);
-    for (const route of names.routes) {
-      const tried = addresses.flatMap((address) =>
-        ["GET", "POST"].map((method) => fetch(`${address}${route}`, { method, redirect: "manual" })),
-      );
-      const statuses = (await Promise.all(tried)).map(({ status }) => status);
-      assert.ok(
-        statuses.some((status) => status !== 404 && status !== 405),
-        `${route}: ${statuses.join(", ")}`,
-      );
-    }
-    const told = await (await fetch(`${addresses[1]}/metrics`)).text();
+    allRoutes ??= startWithAllRoutes(ending);
+    const bot = await allRoutes;
+    for (const route of names.routes) assert.ok(await isAnswered(bot, route), route);
+    const told = await (await fetch(`http://127.0.0.1:${bot.operationsPort}/metrics`)).text();
     for (const [metric, { kind }] of Object.entries(names.metrics))
       assert.ok(told.includes(`# TYPE ${metric} ${kind}\n`), metric);
   });
@@ -74,9 +81,10 @@ for (const { name, names, json, text } of releases) {
   });
 
   test(`${name}: each variable of its environment is read`, async (t) => {
-    const asked = await variablesRead(temporaryDirectory(t));
+    variables ??= variablesRead(temporaryDirectory(t));
+    const asked = await variables;
     assert.deepEqual(
-      names.environment.filter((variable) => !asked.has(variable)),
+      names.environment.filter((variable) => !asked.has(variable) && !notOurs.includes(variable)),
       [],
     );
   });
@@ -100,7 +108,7 @@ for (const { name, names, json, text } of releases) {
 }
 
 test("both shortcuts of the manifest do what they did", async () => {
-  const demo = await keptDemo(ending, releaseIn("3b64685"), { stoppedAt });
+  const demo = await keptDemo(ending, releaseIn("3b64685"));
   await demo.open();
   const outcome = await demo.slack.as(ana).shortcut("new_request");
   assert.ok(outcome.ok, JSON.stringify(outcome));
@@ -138,7 +146,7 @@ function measure(
   else metrics.observe(name as Parameters<Metrics["observe"]>[0], 1, labels);
 }
 
-/** Of a start that finds no place for its store, of doctor, and of both kinds of export that take some. */
+/** Of a start that finds no place for its store, of doctor, of the commands for agents and callers, and of both kinds of export. */
 async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
   const asked = new Set<string>();
   const config = join(directory, "countersign.yaml");
@@ -174,6 +182,20 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
   ];
   await runCli(["start"], env({ ...given, COUNTERSIGN_CONFIG: config }));
   await runCli(["doctor"], env({ COUNTERSIGN_CONFIG: join(directory, "none") }));
+  await runCli(["logout"], env({ XDG_CONFIG_HOME: directory }));
+  const asking = [
+    "--url",
+    "http://127.0.0.1:1",
+    "--action",
+    "migrate",
+    "--title",
+    "Migrate",
+    "--who",
+    ana,
+    "--risk",
+    "low",
+  ];
+  await runCli(["approval", "ask", ...asking], env({}));
   for (const to of ["s3://bucket/prefix", "otlp+https://127.0.0.1:1/v1/logs"])
     await runCli([...exporting, to], env(given));
   return asked;

@@ -4,7 +4,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { wordsOf } from "../support/talk.ts";
 import { ana, type Town } from "../support/town.ts";
-import type { Names } from "./releases.ts";
+import type { Release } from "./releases.ts";
 
 export interface Spoken {
   readonly understood: Understood | { readonly refused: string };
@@ -33,22 +33,32 @@ export function understood(text: string): Spoken["understood"] {
 const withoutBecause = (text: string): string => text.replace(/^(because )?(of )?/, "");
 
 /** Example → how it was taken. They are typed one after the other: what one of them ends is over for the next. */
-export async function speak(demo: Town, names: Names): Promise<Readonly<Record<string, Spoken>>> {
+export async function speak(demo: Town, { name, names }: Release): Promise<Readonly<Record<string, Spoken>>> {
+  const ids = idsIn[name];
+  if (ids === undefined) throw new Error(`Name a request, a grant and a freeze of the demo of ${name} in spoken.ts.`);
   const spoken: Record<string, Spoken> = {};
   for (const [verb, { examples }] of Object.entries(names.verbs))
     for (const text of examples)
-      spoken[text] = { understood: understood(text), answer: await answerTo(demo, inDemo(verb, text)) };
+      spoken[text] = { understood: understood(text), answer: await answerTo(demo, inDemo(ids, verb, text)) };
   return spoken;
 }
+
+type Ids = Readonly<Record<"request" | "grant" | "freeze", string>>;
+
+/** A request that waits, an active grant and a freeze in each release's demo. */
+const idsIn: Readonly<Record<string, Ids>> = {
+  "3b64685": { request: "r-m0avxhs", grant: "r-gvnv4e9", freeze: "fz-7zp0" },
+  "886f920": { request: "r-ks071at", grant: "r-ngh6rj9", freeze: "up-d162b1" },
+};
 
 const ofGrants: ReadonlySet<string> = new Set(["extend", "revoke", "done", "shorten", "fetch"]);
 
 /** The example with ids of the kept demo in the place of those that name nothing, and as short as its roles are granted for. */
-function inDemo(verb: string, text: string): string {
+function inDemo(ids: Ids, verb: string, text: string): string {
   const fits = verb === "grant" || verb === "extend" ? text.replace(/ for \w+/, " for 2m") : text;
   return fits
-    .replaceAll("r-4k7m2qx", ofGrants.has(verb) ? "r-gvnv4e9" : "r-m0avxhs")
-    .replaceAll("fz-4k7m", "fz-7zp0")
+    .replaceAll("r-4k7m2qx", ofGrants.has(verb) ? ids.grant : ids.request)
+    .replaceAll(/fz-4k7m|up-4a7c21/g, ids.freeze)
     .replaceAll(/U012AB3CD|U024BE7LH/g, "U0CHLOE01");
 }
 

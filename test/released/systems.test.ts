@@ -1,4 +1,4 @@
-// A policy of a release opens no outside system that came after it.
+// A release's example policy names no outside system, so it opens none: neither those of then nor those that came later.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { suppose } from "../../src/dispatch/plan/suppose.ts";
 import { systems } from "../../src/integrations/index.ts";
 import { releases } from "./releases.ts";
 
-for (const { name, directory, names } of releases) {
+for (const { name, directory } of releases) {
   const { policy, clusters, access } = readConfig(join(directory, "countersign.example.yaml"));
   const everybody = {
     userId: "U1",
@@ -27,7 +27,6 @@ for (const { name, directory, names } of releases) {
 
   for (const verb of systems.flatMap((system) => system.verbs))
     test(`${name}: its example policy lets nobody use ${verb.name}`, () => {
-      assert.ok(names.verbs[verb.name] === undefined);
       const asked = {
         verb: verb.name,
         args: {},

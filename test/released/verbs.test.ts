@@ -6,7 +6,6 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { type Parsed, parse } from "../../src/dispatch/parse/parse.ts";
 import { flagName } from "../../src/dispatch/parse/usage.ts";
 import { keptDemo } from "./kept-demo.ts";
-import { stoppedAt } from "./kept-story.ts";
 import { type ReleasedVerb, releaseIn, releases } from "./releases.ts";
 import { type Spoken, speak, understood } from "./spoken.ts";
 
@@ -41,9 +40,9 @@ for (const { name, names, json } of releases) {
   });
 
   test(`${name}: what was answered when it was typed is answered today`, async () => {
-    const demo = await keptDemo({ after: (end) => void endings.push(end) }, releaseIn("3b64685"), { stoppedAt });
+    const demo = await keptDemo({ after: (end) => void endings.push(end) }, releaseIn(name));
     await demo.open();
-    const now = await speak(demo, names);
+    const now = await speak(demo, releaseIn(name));
     const refused = Object.entries(then).filter(
       ([text, { answer }]) => answer !== "refused" && now[text]?.answer === "refused",
     );
@@ -54,13 +53,21 @@ for (const { name, names, json } of releases) {
   });
 }
 
-/** Texts that a parameter of that name reads, of one verb or of all; any other takes any word. */
+/** Texts that a parameter of that name reads, of one verb or of all; any other takes one of `otherValues`. */
 const values: Readonly<Record<string, string>> = {
   "top what": "pods",
   "shorten to": "30m",
   "unlink account": "@U0BEN0001",
   "delegate to": "@U0BEN0001",
   "undelegate delegation": "d-4k7m2qx",
+  "incident role to": "@U0BEN0001",
+  "followup assign to": "@U0BEN0001",
+  "followup assign id": "inc-12.3",
+  "followup done id": "inc-12.3",
+  "followup postpone id": "inc-12.3",
+  "followup ticket id": "inc-12.3",
+  "audit until": "1h",
+  "helm diff from": "2",
   since: "15m",
   tail: "50",
   limit: "5",
@@ -77,6 +84,12 @@ const values: Readonly<Record<string, string>> = {
   verdict: "ok",
 };
 
+const otherValues =
+  `word 2 10m 1% 2g inc-12 r-4k7m2qx @U0BEN0001 P1 lead 1798000000.000100 service-down error take skip daily new
+  agents version=v2 GET /cache deploy.yml Europe/Berlin`
+    .split(/\s+/)
+    .concat("30 3 * * *");
+
 /** Null when a command that gives it is understood. What stands without a name is in the examples. */
 function whyLost(
   verb: string,
@@ -90,9 +103,15 @@ function whyLost(
     return has >= Object.values(params).filter((one) => one === place).length ? null : `no ${place} is taken`;
   }
   if (place === "target" || place === "rest") return examples.length > 0 ? null : "no example gives it";
-  const value = values[`${verb} ${param}`] ?? values[param] ?? "word";
-  const parsed = parse(`${verb} --${flagName(param)}${place === "switch" ? "" : `=${value}`}`, verbs);
-  return isRefusal(parsed) ? parsed.message : whyNotRead(parsed, place === "switch" ? "" : value);
+  const known = place === "switch" ? "" : (values[`${verb} ${param}`] ?? values[param]);
+  const problems = (known === undefined ? otherValues : [known]).map((value) => {
+    const parsed = parse(
+      `${verb} --${flagName(param)}${place === "switch" ? "" : `=${value.includes(" ") ? `"${value}"` : value}`}`,
+      verbs,
+    );
+    return isRefusal(parsed) ? parsed.message : whyNotRead(parsed, value);
+  });
+  return problems.includes(null) ? null : (problems[0] ?? null);
 }
 
 /** `--cluster` and `--namespace` are read for all verbs where a verb has none of its own. */

@@ -1,6 +1,6 @@
 // Keeps what today's program offers as a release: node test/released/write.ts NAME
 import { execFileSync } from "node:child_process";
-import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventKinds } from "../../src/audit/events/index.ts";
 import { cliCommands } from "../../src/cli/commands.ts";
@@ -8,23 +8,27 @@ import { readConfig } from "../../src/cli/settings.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
-import { signInPaths } from "../../src/dispatch/sign-in/flow.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { slackPath } from "../../src/integrations/slack/http-receiver.ts";
 import { type Family, families } from "../../src/metrics/families.ts";
 import { keptDemo } from "./kept-demo.ts";
-import { stoppedAt } from "./kept-story.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";
+import { startWithAllRoutes } from "./routes.ts";
 import { speak } from "./spoken.ts";
 
 const [name = ""] = process.argv.slice(2);
 if (!/^[0-9A-Za-z][0-9A-Za-z.-]*$/.test(name))
   throw new Error("Type the release's name: node test/released/write.ts 1.0.0");
 const directory = join(import.meta.dirname, name);
-mkdirSync(directory, { recursive: true });
+if (!existsSync(join(directory, "demo.tar.gz")))
+  throw new Error(
+    `Play the demo in /var/lib/countersign-demo, stop it, and pack .countersign as ${directory}/demo.tar.gz.`,
+  );
 const keep = (file: string, value: unknown): void =>
   writeFileSync(join(directory, file), `${JSON.stringify(value, null, 1)}\n`);
+
+const ends: (() => Promise<void>)[] = [];
+const ending = { after: (end: () => Promise<void>) => void ends.push(end) };
 
 const source = globSync("src/**/*.ts").map((file) => readFileSync(file, "utf8"));
 const variables = source.flatMap((text) =>
@@ -53,7 +57,7 @@ const names: Names = {
   refusalCodes: Object.keys(refusalCodes),
   auditEvents: Object.keys(eventKinds),
   environment: [...new Set(variables)].toSorted(),
-  routes: ["/healthz", "/readyz", "/metrics", slackPath, ...Object.values(signInPaths)].toSorted(),
+  routes: (await startWithAllRoutes(ending)).paths.toSorted(),
 };
 keep("names.json", names);
 
@@ -70,8 +74,7 @@ const files = {
 for (const [to, from] of Object.entries(files)) copyFileSync(from, join(directory, to));
 keep("answers.json", answersOf(readConfig("countersign.example.yaml")));
 
-const ends: (() => Promise<void>)[] = [];
-const demo = await keptDemo({ after: (end) => void ends.push(end) }, releaseIn("3b64685"), { stoppedAt });
+const demo = await keptDemo(ending, releaseIn(name));
 await demo.open();
-keep("spoken.json", await speak(demo, names));
+keep("spoken.json", await speak(demo, releaseIn(name)));
 for (const end of ends) await end();

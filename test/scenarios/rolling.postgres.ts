@@ -4,7 +4,7 @@ import { type TestContext, test } from "node:test";
 import { freshDatabase, sql } from "../postgres/fresh.ts";
 import { type BotProcess, startProcess } from "../postgres/processes.ts";
 import { programOf } from "../released/program.ts";
-import { releaseIn } from "../released/releases.ts";
+import { releases } from "../released/releases.ts";
 import { type Balancer, startBalancer } from "../support/balancer.ts";
 import { approve, ask, cardSays, oneApproval, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, chloe, dev, startTown, type Town, writesOf } from "../support/town.ts";
@@ -146,31 +146,32 @@ test("replicas are rolled one after the other under load: every command has its 
   await intendedOnce(scene, done);
 });
 
-test("replicas of the last release and of today share one store: each does what is asked, once, whichever takes it", async (t) => {
-  const scene = await arrive(t, 200);
-  const { town } = scene;
-  const before = programOf(t, releaseIn("3b64685"));
-  const old = await scene.start("data", before);
-  // Both before the upgrade: they go on beside new tables, but do not start on them.
-  const again = await scene.start("data3", before);
-  const asked = await ask(town, ana, "restart cart because the old one planned it");
-  await scene.start("data2");
-  await approve(town, ben, asked);
-  await cardSays(town, asked, /is done and verified/);
-  const changes = changing(town);
-  const commands = typing(town, [chloe, dev]);
-  const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
-  while ((await ended()).length < 8);
-  const done = await changes.stop();
-  await answeredOnce(town, await commands.stop());
-  assert.deepEqual([...old.faults, ...again.faults], []);
-  assert.deepEqual([await scene.end(old, "SIGTERM"), await scene.end(again, "SIGTERM")], [0, 0]);
-  const last = await ask(town, ana, "restart search because the new one is alone");
-  await approve(town, ben, last);
-  await cardSays(town, last, /is done and verified/);
-  await wholeAndOnce(scene, done + 2);
-  assert.match(await tell(town, ana, "audit verify"), /entries are intact/);
-});
+for (const release of releases)
+  test(`replicas of ${release.name} and of today share one store: each does what is asked, once, whichever takes it`, async (t) => {
+    const scene = await arrive(t, 200);
+    const { town } = scene;
+    const before = programOf(t, release);
+    const old = await scene.start("data", before);
+    // Both before the upgrade: they go on beside new tables, but do not start on them.
+    const again = await scene.start("data3", before);
+    const asked = await ask(town, ana, "restart cart because the old one planned it");
+    await scene.start("data2");
+    await approve(town, ben, asked);
+    await cardSays(town, asked, /is done and verified/);
+    const changes = changing(town);
+    const commands = typing(town, [chloe, dev]);
+    const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
+    while ((await ended()).length < 8);
+    const done = await changes.stop();
+    await answeredOnce(town, await commands.stop());
+    assert.deepEqual([...old.faults, ...again.faults], []);
+    assert.deepEqual([await scene.end(old, "SIGTERM"), await scene.end(again, "SIGTERM")], [0, 0]);
+    const last = await ask(town, ana, "restart search because the new one is alone");
+    await approve(town, ben, last);
+    await cardSays(town, last, /is done and verified/);
+    await wholeAndOnce(scene, done + 2);
+    assert.match(await tell(town, ana, "audit verify"), /entries are intact/);
+  });
 
 test("what a killed replica had in hand is another's when its lease is over, and done once", async (t) => {
   const scene = await arrive(t, 5_000);

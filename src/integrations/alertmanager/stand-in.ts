@@ -63,12 +63,13 @@ export function standIn(): StandIn<{ readonly longestSilenceMs: number }> {
 }
 
 function answer(
-  { method, path, query, headers, body, trouble }: StandInCall,
+  { method, path, query, headers, body, trouble, nowMs = Date.now() }: StandInCall,
   silences: Map<string, Silence>,
 ): StandInAnswer {
   const id = /^\/api\/v2\/silence\/([^/]+)$/.exec(path)?.[1];
-  if (id !== undefined && method === "DELETE") return expire(silences.get(id));
-  if (path === "/api/v2/silences" && method === "GET") return { status: 200, body: [...silences.values()].map(shown) };
+  if (id !== undefined && method === "DELETE") return expire(silences.get(id), nowMs);
+  if (path === "/api/v2/silences" && method === "GET")
+    return { status: 200, body: [...silences.values()].map((one) => shown(one, nowMs)) };
   if (method === "POST" && headers["content-type"] !== "application/json")
     return { status: 415, body: { code: 415, message: "unsupported media type" } };
   if (path === "/api/v2/silences" && method === "POST") return add(body as Json, silences);
@@ -79,7 +80,7 @@ function answer(
     if (typeof matcher === "string") return { status: 400, body: matcher };
     matchers.push(matcher);
   }
-  const active = [...silences.values()].filter((silence) => stateOf(silence) === "active");
+  const active = [...silences.values()].filter((silence) => stateOf(silence, nowMs) === "active");
   const found = alertsIn(trouble).filter(({ labels }) => fitsAll(labels, matchers));
   return { status: 200, body: found.map((alert) => alertJson(alert, active)) };
 }
@@ -94,9 +95,9 @@ function alertsIn(trouble: StandInCall["trouble"]): typeof alerts {
   });
 }
 
-function expire(silence: Silence | undefined): StandInAnswer {
+function expire(silence: Silence | undefined, nowMs: number): StandInAnswer {
   if (silence === undefined) return { status: 500, body: "silence not found" };
-  silence.endsAt = new Date().toISOString();
+  silence.endsAt = new Date(nowMs).toISOString();
   return { status: 200 };
 }
 
@@ -115,12 +116,12 @@ function add(body: Json, silences: Map<string, Silence>): StandInAnswer {
   return { status: 200, body: { silenceID: id } };
 }
 
-function stateOf({ startsAt, endsAt }: Silence): string {
-  if (Date.parse(endsAt) <= Date.now()) return "expired";
-  return Date.parse(startsAt) > Date.now() ? "pending" : "active";
+function stateOf({ startsAt, endsAt }: Silence, nowMs: number): string {
+  if (Date.parse(endsAt) <= nowMs) return "expired";
+  return Date.parse(startsAt) > nowMs ? "pending" : "active";
 }
 
-const shown = (silence: Silence) => ({ ...silence, status: { state: stateOf(silence) } });
+const shown = (silence: Silence, nowMs: number) => ({ ...silence, status: { state: stateOf(silence, nowMs) } });
 
 function matcherIn(text: string): Matcher | string {
   const [, name, how = "", value = ""] = /^(\w+)(=~|!~|!=|=)"(.*)"$/s.exec(text) ?? [];

@@ -7,6 +7,8 @@ export interface StandInCall {
   readonly query: URLSearchParams;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly body: unknown;
+  /** The time of the call. Default: the machine's. */
+  readonly nowMs?: number;
   /** When the sample cluster's checkout was broken, `untilMs` null: it still is. Absent where there is no such cluster. */
   readonly trouble?: {
     readonly fromMs: number;

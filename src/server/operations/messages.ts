@@ -24,3 +24,6 @@ export interface ToListener {
   readonly id: number;
   readonly response: WebResponse;
 }
+
+/** The thread answers this one by itself. */
+export const healthPath = "/healthz";

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { parentPort } from "node:worker_threads";
 import type { WebResponse } from "../route.ts";
 import { beatAgeMs } from "./heartbeat.ts";
-import type { FromListener, ListenerOrders, ToListener } from "./messages.ts";
+import { type FromListener, healthPath, type ListenerOrders, type ToListener } from "./messages.ts";
 
 // An import would read each of its exports, and with them load Node's whole HTTP client: half of this thread's start.
 const { createServer } = process.getBuiltinModule("node:http");
@@ -74,7 +74,7 @@ function answer(orders: ListenerOrders, request: IncomingMessage, response: Serv
   request.resume();
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
   if (request.method !== "GET") send(response, plain(405, "only GET is allowed\n"));
-  else if (path === "/healthz") send(response, health(orders));
+  else if (path === healthPath) send(response, health(orders));
   else if (orders.paths.includes(path)) handOn(orders, path, query, response);
   else send(response, plain(404, "not found\n"));
 }

@@ -1,13 +1,12 @@
 // What the demo of 3b64685 left on its disk, and what becomes of it: the same on every kind of store.
 import assert from "node:assert/strict";
-import { after, before, describe, test } from "node:test";
+import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
 import { errorsOf } from "../support/story.ts";
 import { approve, cardSays, tell } from "../support/talk.ts";
-import { ana, ben, chloe, type Ending, finn } from "../support/town.ts";
+import { ana, ben, chloe, finn } from "../support/town.ts";
 import type { KeptDemo } from "./kept-demo.ts";
 
-export const stoppedAt = Date.parse("2026-12-18T23:32:00Z");
 const grantEndsAt = Date.parse("2026-12-19T00:26:09Z");
 
 /** As that program showed them. */
@@ -23,22 +22,7 @@ const requests = {
   "r-1das3w7": /Freeze production\/data \(fz-7zp0\) \(done\)/,
 };
 
-/** Opens the bot of `make` on a store. Each test finds what the one before it left. */
-export function tellsKeptStory(store: string, make: (t: Ending) => Promise<KeptDemo>): void {
-  describe(`3b64685, kept in ${store}`, () => {
-    const endings: (() => Promise<void>)[] = [];
-    let demo: KeptDemo;
-    before(async () => {
-      demo = await make({ after: (end) => void endings.push(end) });
-    });
-    after(async () => {
-      for (const end of endings.toReversed()) await end();
-    });
-    tells(() => demo);
-  });
-}
-
-function tells(opened: () => KeptDemo): void {
+export function story3b64685(opened: () => KeptDemo): void {
   test("the log of then verifies, to its last record and with every checkpoint", async () => {
     const demo = opened();
     assert.match(

@@ -1,0 +1,11 @@
+// The tests of each release's data directory, in the order in which they run.
+import type { Story } from "./story.ts";
+import { story3b64685 } from "./story-3b64685.ts";
+import { goesOn } from "./story-886f920-goes-on.ts";
+import { shows } from "./story-886f920-shows.ts";
+import { finishes } from "./story-886f920-waiting.ts";
+
+export const stories: Readonly<Record<string, readonly Story[]>> = {
+  "3b64685": [story3b64685],
+  "886f920": [shows, finishes, goesOn],
+};

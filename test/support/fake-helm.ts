@@ -1,0 +1,58 @@
+// A `helm` program that knows only `rollback`. It sends the writes that Helm sends, in Helm's order, to the server of its kubeconfig.
+import { readFileSync } from "node:fs";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { parseAllDocuments } from "yaml";
+import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json.ts";
+
+const [action, name = "", base = "", ...flags] = process.argv.slice(2);
+if (action !== "rollback") throw new Error(`the fake helm has no command ${action}`);
+const namespace = flags.find((flag) => flag.startsWith("--namespace="))?.split("=")[1];
+const kubeconfig = JSON.parse(readFileSync(process.env.KUBECONFIG ?? "", "utf8")) as Json;
+const server = textAt(kubeconfig, "clusters", 0, "cluster", "server");
+const secrets = `/api/v1/namespaces/${namespace}/secrets`;
+const secretName = (revision: number): string => `sh.helm.release.v1.${name}.v${revision}`;
+
+async function send(method: string, path: string, body?: JsonObject): Promise<JsonObject> {
+  const headers = { "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" };
+  const response = await fetch(`${server}${path}`, { method, headers, body: body ? JSON.stringify(body) : null });
+  const answer = mapAt((await response.json()) as Json);
+  if (!response.ok) throw new Error(textAt(answer, "message"));
+  return answer;
+}
+
+/** Helm stores a release as gzipped JSON in base64, which the Secret encodes once more. */
+function releaseOf(secret: Json): JsonObject {
+  const packed = Buffer.from(atob(textAt(secret, "data", "release")), "base64");
+  return mapAt(JSON.parse(gunzipSync(packed).toString()) as Json);
+}
+
+function secretOf(release: JsonObject, status: string): JsonObject {
+  const revision = numberAt(release, 0, "version");
+  const packed = gzipSync(JSON.stringify({ ...release, info: { ...mapAt(release, "info"), status } }));
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    type: "helm.sh/release.v1",
+    metadata: { name: secretName(revision), labels: { owner: "helm", name, status, version: String(revision) } },
+    data: { release: btoa(packed.toString("base64")) },
+  };
+}
+
+function pathOf(object: JsonObject): string {
+  const version = textAt(object, "apiVersion");
+  const resource = `${textAt(object, "kind").toLowerCase()}s`;
+  const root = version === "v1" ? "api" : "apis";
+  return `/${root}/${version}/namespaces/${namespace}/${resource}/${textAt(object, "metadata", "name")}`;
+}
+
+const stored = await send("GET", `${secrets}?labelSelector=${encodeURIComponent(`owner=helm,name=${name}`)}`);
+const history = new Map(listAt(stored, "items").map((one) => [numberAt(releaseOf(one), 0, "version"), releaseOf(one)]));
+const last = Math.max(...history.keys());
+const next = { ...history.get(Number(base)), version: last + 1, info: { description: `Rollback to ${base}` } };
+await send("POST", secrets, secretOf(next, "pending-rollback"));
+for (const document of parseAllDocuments(textAt(next, "manifest"))) {
+  const object = mapAt(document.toJSON() as Json);
+  await send("PATCH", pathOf(object), object);
+}
+await send("PUT", `${secrets}/${secretName(last)}`, secretOf(history.get(last) ?? {}, "superseded"));
+await send("PUT", `${secrets}/${secretName(last + 1)}`, secretOf(next, "deployed"));
