@@ -3,7 +3,6 @@ import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { assets, builtName, installedAt } from "../src/pictures/assets.ts";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
 
@@ -21,10 +20,7 @@ export async function build(dist: string): Promise<void> {
   const types = [kit.in, "--ignoreConfig", ...declaring.split(" "), "--outDir", join(dist, "types")];
   execFileSync(compiler, types, { cwd: repository, stdio: "inherit" });
   const files = await bundle([{ in: "src/cli.ts", out: "src/cli" }, kit, ...workers], dist);
-  const beside = Object.values(assets);
-  for (const asset of beside) cpSync(installedAt(asset), join(dist, "src", "pictures", builtName(asset)));
-  const licensed = [...files, ...beside.map((asset) => join("node_modules", asset))];
-  writeFileSync(join(dist, "THIRD-PARTY-LICENSES"), noticesOf(repository, licensed));
+  writeFileSync(join(dist, "THIRD-PARTY-LICENSES"), noticesOf(repository, files));
   // The page is plain JavaScript and CSS for the browser: nothing to compile, but the types of its modules stay behind.
   const page = join("demo", "slack", "page");
   cpSync(join(repository, page), join(dist, page), {

@@ -1,8 +1,9 @@
 // One program of a few files, its libraries in it: reading the thousands that npm installs would be most of its start.
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild-wasm";
+import { assets, builtName, installedAt } from "../src/pictures/assets.ts";
 import { compiledSchema } from "./compiled-schema.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
@@ -25,7 +26,7 @@ export const workers: readonly Entry[] = [
   out: `src/${folder}/worker`,
 }));
 
-/** Written to `outdir`; the entries' starters must come to be in its `src/`. Answers with every file that went in. */
+/** Written to `outdir`; the entries' starters must come to be in its `src/`. Answers with every file that went in or was put beside it. */
 export async function bundle(entries: readonly Entry[], outdir: string): Promise<readonly string[]> {
   const { metafile } = await build({
     absWorkingDir: repository,
@@ -46,18 +47,25 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     metafile: true,
     logLevel: "warning",
   });
-  return Object.keys(metafile.inputs);
+  const beside = Object.values(assets);
+  for (const asset of beside) cpSync(installedAt(asset), join(outdir, "src", "pictures", builtName(asset)));
+  return [...Object.keys(metafile.inputs), ...beside.map((asset) => `node_modules/${asset}`)];
 }
 
-/** Files that look for what lies beside them find it from `src/`, where their text now is. */
+/** The built `src/`, as any built file finds it: a module's text ends up in a chunk there, or in a thread's file further down. */
+const builtSource = 'import.meta.url.slice(0, import.meta.url.lastIndexOf("/src/") + "/src/".length)';
+
+/** Files that look for what lies beside them find it where they stood in the sources. */
 const whereItStood: Plugin = {
   name: "where-it-stood",
   setup(building) {
     building.onLoad({ filter: /\/(src|demo)\/.*\.ts$/ }, ({ path }) => {
       const text = readFileSync(path, "utf8");
-      if (path.includes("node_modules") || !text.includes("import.meta.url")) return undefined;
+      if (path.includes("node_modules") || !text.includes("import.meta.")) return undefined;
+      const other = /import\.meta\.(?!url\b)\w+/.exec(text)?.[0];
+      if (other !== undefined) return { errors: [{ text: `${other} is wrong in a bundle. Use import.meta.url.` }] };
       const place = relative(join(repository, "src"), path).replace(/\.ts$/, ".js");
-      const from = `new URL(${JSON.stringify(`./${place}`)}, import.meta.url).href`;
+      const from = `new URL(${JSON.stringify(`./${place}`)}, ${builtSource}).href`;
       return { contents: text.replaceAll("import.meta.url", from), loader: "ts" };
     });
   },

@@ -1,7 +1,7 @@
 // The bundled program stands alone: threads, what is loaded late, and libraries, without any installed package.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, globSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -17,6 +17,9 @@ test("every thread of the bot has its file", () => {
   const threads = globSync("src/**/worker.ts", { cwd: repository });
   assert.deepEqual(workers.map((worker) => worker.in).toSorted(), threads.toSorted());
 });
+
+/** They look for files too, and the browser tier tries them on the installed package. `generate.ts` is not part of it. */
+const triedElsewhere = ["demo/cluster/schema/generate.ts", "demo/slack/page.ts", "src/cli/node-24.ts"];
 
 test("threads and what is loaded late work in a folder without packages", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "countersign-bundle-"));
@@ -39,6 +42,7 @@ test("threads and what is loaded late work in a folder without packages", async 
     credentials: ["github"],
     health: 200,
     metrics: true,
+    picture: "PNG",
     traced: true,
   });
   assert.deepEqual(
@@ -46,7 +50,15 @@ test("threads and what is loaded late work in a folder without packages", async 
     [],
     "nothing is compiled at its start",
   );
+  const lookBeside = globSync("{src,demo}/**/*.ts", { cwd: repository }).filter((file) =>
+    readFileSync(join(repository, file), "utf8").includes("import.meta."),
+  );
+  assert.deepEqual(
+    lookBeside.filter((file) => !files.includes(file) && !triedElsewhere.includes(file)),
+    [],
+    "a module that looks for a file beside itself must be used in late-parts.ts",
+  );
   const notices = noticesOf(repository, files);
-  for (const name of ["kysely", "ical.js", "@secretlint/core", "yaml"])
+  for (const name of ["kysely", "ical.js", "@secretlint/core", "yaml", "@expo-google-fonts/inter"])
     assert.match(notices, new RegExp(`^${name} \\d`, "m"));
 });

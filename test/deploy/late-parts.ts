@@ -8,6 +8,7 @@ import { readCalendar } from "../../src/integrations/ical/read.ts";
 import { findCredentials } from "../../src/integrations/secretlint/find.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { makeMetrics } from "../../src/metrics/registry.ts";
+import { openPictures } from "../../src/pictures/open.ts";
 import { listenForOperations } from "../../src/server/operations/listen.ts";
 import { openStore } from "../../src/store/open.ts";
 import { openTracing } from "../../src/tracing/open.ts";
@@ -32,6 +33,10 @@ const health = await fetch(`http://127.0.0.1:${listener.port}/healthz`);
 const metrics = makeMetrics();
 const traces = { endpoint: "http://127.0.0.1:9/", percent: 100, headers: null, version: "0", instance: "one" };
 const tracing = await openTracing({ ...traces, log: silent });
+const pictures = openPictures(systemClock);
+const series = [{ name: "checkout", points: [from, until].map((at) => [at, 0.5] as const) }];
+const span = { fromMs: from, untilMs: until, zone: "UTC" };
+const png = await pictures.draw({ ...span, title: "Errors", unit: "share", series, moments: [], bounds: [] });
 process.stdout.write(
   JSON.stringify({
     version: readVersion(),
@@ -43,9 +48,11 @@ process.stdout.write(
     credentials: found.map(({ kind }) => kind),
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
+    picture: Buffer.from(png).toString("latin1", 1, 4),
     traced: await tracing.within({ name: "command", request: null }, async () => true),
   }),
 );
+await pictures.close();
 await listener.close();
 await tracing.close();
 metrics.close();
