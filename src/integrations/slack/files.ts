@@ -120,6 +120,8 @@ export interface FilePlace {
 /** What is uploaded: a text as it is, or a picture that was drawn. */
 export interface Upload extends Pick<Attachment, "name" | "title"> {
   readonly bytes: Uint8Array;
+  /** The bytes are the text that stands in for a picture. */
+  readonly isNotDrawn?: true;
 }
 
 const asText = ({ name, title, text }: Attachment): Upload => ({
@@ -138,7 +140,7 @@ export async function uploadOf(
     return { name, title, bytes: await draw(picture) };
   } catch (error) {
     log.warn("a picture was not drawn", { why: error instanceof Error ? error.message : "unknown" });
-    return asText({ ...file, name: name.replace(/\.png$/, ".txt") });
+    return { ...asText({ ...file, name: name.replace(/\.png$/, ".txt") }), isNotDrawn: true };
   }
 }
 

@@ -190,6 +190,20 @@ describe("files of an answer under faults", () => {
         }));
     }
 
+  for (const audience of ["asker", "channel"] as const)
+    it(`a plot for the ${audience} that can't be drawn: a message says so where the plot was promised`, () => {
+      const span = { fromMs: 0, untilMs: 1, zone: "UTC" };
+      const picture = { ...span, title: "Latency", unit: "share", series: [], moments: [], bounds: [] } as const;
+      const plot = { name: "latency.png", title: "Latency", text: "no plot", picture };
+      return onAnswers({ kind: "message", audience, message: message("figures", [], [plot]) }, async ({ slack }) => {
+        await slack.as(ANA).command("#payments", "/ops", "metrics");
+        const told = await slack.waitForMessage(({ text }) => text === "The plot “Latency” could not be drawn.");
+        if (audience === "asker") assert.equal(slack.directMessages(ANA).at(-1)?.ts, told.ts);
+        else assert.equal(told.threadTs, seen(slack, "figures")[0]?.ts ?? "");
+        assert.deepEqual(files(slack), []);
+      });
+    });
+
   it("a file that Slack does not take comes as text, whole and in its order", () =>
     onAnswers(long, async ({ slack }) => {
       slack.failNext("files.getUploadURLExternal", { error: "missing_scope" });

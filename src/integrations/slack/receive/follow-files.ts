@@ -6,6 +6,7 @@ import { failureOf, failureText } from "../failure.ts";
 import { type FilePlace, shareFileOnce, uploadOf } from "../files.ts";
 import { directChannelOf, directlyMs, patienceOf, postOnce } from "../post.ts";
 import { type Fitted, fit, messageRoom } from "../render/fit.ts";
+import { sayNotDrawn } from "./not-drawn.ts";
 import type { Talk } from "./talk.ts";
 
 /** Somebody waits for what the answer names: after this it comes in parts. */
@@ -25,6 +26,10 @@ export async function sendFiles(talk: Talk, fitted: Pick<Fitted, "attachments">,
 export async function shareFiles(talk: Talk, fitted: Pick<Fitted, "attachments">, place: Place): Promise<void> {
   for (const file of fitted.attachments) {
     const upload = await uploadOf(talk, file);
+    if (upload.isNotDrawn === true) {
+      await sayNotDrawn(talk, file, place);
+      continue;
+    }
     try {
       await shareFileOnce(talk.clients.outbox, upload, { ...place, patience: patienceOf(talk, fileMs, "a file") });
     } catch (error) {

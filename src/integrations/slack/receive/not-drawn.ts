@@ -1,0 +1,20 @@
+// Says that a plot could not be drawn, in the place where an answer has promised it.
+import { type Attachment, message } from "../../../core/message.ts";
+import type { Origin } from "../../../core/ports/surface.ts";
+import type { FilePlace } from "../files.ts";
+import { passMessage } from "../gate.ts";
+import { directlyMs, postOnce } from "../post.ts";
+import { fit, messageRoom } from "../render/fit.ts";
+import type { Talk } from "./talk.ts";
+
+export async function sayNotDrawn(
+  talk: Talk,
+  { name, title }: Attachment,
+  place: FilePlace & Pick<Origin, "deliveryKey">,
+): Promise<void> {
+  const says = `The plot “${title}” could not be drawn.`;
+  const next = "Send the command again. If it fails again, the bot's admin finds the reason in its log.";
+  const said = message(says, [{ kind: "text", icon: "warn", text: [`${says} ${next}`] }]);
+  const key = `answer:${place.deliveryKey}:${name}:not-drawn`;
+  await postOnce(talk, fit(passMessage(said), messageRoom), { ...place, key, forMs: directlyMs });
+}
