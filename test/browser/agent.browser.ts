@@ -7,19 +7,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import type { Browser } from "playwright-core";
 import { type Json, type JsonObject, listAt, textAt } from "../../src/core/json.ts";
+import { installedPackage } from "../support/installed.ts";
 import { textOf } from "../support/mcp.ts";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
-import { type DemoProcess, startDemoProcess } from "./demo-process.ts";
+import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
 import { Desk } from "./desk.ts";
 import { press, signIn } from "./signing-in.ts";
 
-const cli = fileURLToPath(new URL("../../src/cli.ts", import.meta.url));
+const { cli } = await installedPackage();
 const directory = mkdtempSync(join(tmpdir(), "countersign-agent-"));
 const pictures = process.env.PICTURES ?? directory;
 const env = { XDG_CONFIG_HOME: join(directory, "home") };
@@ -28,8 +28,7 @@ let browser: Browser;
 let demo: DemoProcess;
 before(async () => {
   browser = await openChromium();
-  const args = [cli, "demo", "--port", "0"];
-  demo = await startDemoProcess({ command: process.execPath, args, directory, env: process.env, withinMs: 60_000 });
+  demo = await startInstalledDemo(directory);
 });
 after(async () => {
   await browser?.close();

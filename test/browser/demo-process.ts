@@ -1,5 +1,6 @@
 // The demo as a process of its own, started by a command line; it is up when it has printed the page's address.
 import { type ChildProcess, spawn } from "node:child_process";
+import { installedPackage } from "../support/installed.ts";
 
 export interface DemoProcess {
   readonly pageUrl: string;
@@ -16,6 +17,12 @@ export interface DemoCommand {
   readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
   readonly withinMs: number;
+}
+
+/** The demo of the installed package, with its data in `directory`. */
+export async function startInstalledDemo(directory: string, nodeFlags: readonly string[] = []): Promise<DemoProcess> {
+  const args = [...nodeFlags, (await installedPackage()).cli, "demo", "--port", "0"];
+  return startDemoProcess({ command: process.execPath, args, directory, env: process.env, withinMs: 60_000 });
 }
 
 /** Throws with the output when it ends, or prints no address in time. */

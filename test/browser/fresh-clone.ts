@@ -1,10 +1,11 @@
-// A fresh clone of this repository as it is committed, installed and started by the README's two commands.
+// A fresh clone of this repository as it is committed, installed as the README says.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { plainEnv } from "../support/installed.ts";
 
 const run = promisify(execFile);
 const repository = fileURLToPath(new URL("../..", import.meta.url));
@@ -12,8 +13,6 @@ const installWithinMs = 240_000;
 
 export interface FreshClone {
   readonly directory: string;
-  /** As a terminal of its own has it: nothing of the npm that runs this test. */
-  readonly env: NodeJS.ProcessEnv;
   remove(): void;
 }
 
@@ -29,7 +28,7 @@ export async function freshClone(): Promise<FreshClone> {
     rmSync(parent, { recursive: true, force: true });
     throw new Error(`The fresh clone could not be installed: ${lastLines(error)}`);
   }
-  return { directory, env, remove: () => rmSync(parent, { recursive: true, force: true }) };
+  return { directory, remove: () => rmSync(parent, { recursive: true, force: true }) };
 }
 
 /** npm prints its whole usage after an error: the lines that say why come before it. */
@@ -40,12 +39,4 @@ function lastLines(error: unknown): string {
     .filter((line) => !line.includes("EBADENGINE"))
     .slice(0, 25)
     .join("\n");
-}
-
-export function plainEnv(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const kept = Object.entries(env).filter(
-    ([name]) => !/^(npm_(?!config_(cache|registry|userconfig))|INIT_CWD$|NODE_TEST_CONTEXT$|NODE_OPTIONS$)/i.test(name),
-  );
-  const path = (env.PATH ?? "").split(delimiter).filter((part) => !part.endsWith(join("node_modules", ".bin")));
-  return { ...Object.fromEntries(kept), PATH: path.join(delimiter) };
 }

@@ -1,4 +1,4 @@
-// The program installed in an empty folder, from a package that was built here and from a git URL: as somebody without a checkout has it.
+// The program installed in an empty folder, from a package that was built here and from a git URL, and started in a fresh clone.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
@@ -7,8 +7,9 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import { installedPackage, plainEnv } from "../support/installed.ts";
 import { startDemoProcess } from "./demo-process.ts";
-import { plainEnv } from "./fresh-clone.ts";
+import { freshClone } from "./fresh-clone.ts";
 
 const run = promisify(execFile);
 const repository = fileURLToPath(new URL("../..", import.meta.url));
@@ -26,7 +27,7 @@ async function servesItsPage(t: TestContext, directory: string, command: readonl
   const [program, ...args] = command;
   const demo = await startDemoProcess({
     command: program,
-    args: [...args, "demo", "--port", "0"],
+    args: [...args, "--port", "0"],
     directory,
     env,
     withinMs: 60_000,
@@ -42,13 +43,8 @@ async function servesItsPage(t: TestContext, directory: string, command: readonl
 test("a package that was built here serves the demo where it is installed, by an older Node too", {
   timeout,
 }, async (t) => {
-  const folder = emptyFolder(t);
-  const { stdout } = await run("npm", ["run", "-s", "package", "--", "--pack-destination", folder], {
-    cwd: repository,
-    env,
-  });
-  await run("npm", ["install", "--no-audit", "--no-fund", `./${stdout.trim()}`], { cwd: folder, env });
-  await servesItsPage(t, folder, ["npx", "countersign"]);
+  const { folder } = await installedPackage();
+  await servesItsPage(t, folder, ["npx", "countersign", "demo"]);
 
   const older = emptyFolder(t);
   await run("npm", ["install", "--no-audit", "--no-fund", `node-${process.platform}-${process.arch}@20.19.6`], {
@@ -56,7 +52,7 @@ test("a package that was built here serves the demo where it is installed, by an
     env,
   });
   const node20 = join(older, "node_modules", ".bin", "node");
-  await servesItsPage(t, folder, [node20, join(folder, "node_modules", ".bin", "countersign")]);
+  await servesItsPage(t, folder, [node20, join(folder, "node_modules", ".bin", "countersign"), "demo"]);
   // Without the packages beside it there is no newer Node to hand over to.
   const alone = emptyFolder(t);
   cpSync(join(folder, "node_modules", "countersign"), alone, { recursive: true });
@@ -70,5 +66,11 @@ test("a git URL serves the demo where it is installed", { timeout }, async (t) =
   const folder = emptyFolder(t);
   const url = `git+${pathToFileURL(repository).href}`;
   await run("npm", ["install", "--no-audit", "--no-fund", "--allow-git=all", url], { cwd: folder, env });
-  await servesItsPage(t, folder, ["npx", "countersign"]);
+  await servesItsPage(t, folder, ["npx", "countersign", "demo"]);
+});
+
+test("a fresh clone serves the demo after the README's two commands", { timeout }, async (t) => {
+  const clone = await freshClone();
+  t.after(() => clone.remove());
+  await servesItsPage(t, clone.directory, ["npm", "run", "demo", "--"]);
 });

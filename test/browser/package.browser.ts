@@ -1,42 +1,34 @@
-// The published package: what npm would pack is enough to run the demo from, without TypeScript and without any other package.
+// The published package: what npm installs is enough to run the demo from, without TypeScript and without any other package.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
-import { build } from "../../deploy/build.ts";
+import { workers } from "../../deploy/bundle.ts";
+import { assets, builtName } from "../../src/pictures/assets.ts";
+import { installedPackage } from "../support/installed.ts";
 import { startDemoProcess } from "./demo-process.ts";
 
-const repository = fileURLToPath(new URL("../..", import.meta.url));
-
-interface Packed {
-  readonly files: readonly { readonly path: string }[];
-}
+const repository = join(import.meta.dirname, "../..");
 
 test("the packed files run the demo by themselves", async (t) => {
   const parent = mkdtempSync(join(tmpdir(), "countersign-package-"));
   t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const whole = join(parent, "whole");
+  // Away from the libraries that npm installed beside it.
   const packed = join(parent, "packed");
-  for (const name of ["package.json", "LICENSE", "manifest.json", "countersign.example.yaml", "docs", "deploy"])
-    cpSync(join(repository, name), join(whole, name), { recursive: true });
-  await build(join(whole, "dist"));
-  const said = execFileSync("npm", ["pack", "--dry-run", "--json", "--ignore-scripts"], {
-    cwd: whole,
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  const [one] = JSON.parse(said) as readonly Packed[];
-  const files = one?.files.map(({ path }) => path) ?? [];
+  cpSync((await installedPackage()).root, packed, { recursive: true });
+  const files = globSync("**", { cwd: packed });
+  const pageFiles = globSync("demo/slack/page/**/*.{html,css,js}", { cwd: repository });
   for (const path of [
+    ...workers.map(({ out }) => `dist/${out}.js`),
+    ...Object.values(assets).map((asset) => `dist/src/pictures/${builtName(asset)}`),
+    ...pageFiles.map((file) => `dist/${file}`),
+    ...globSync("deploy/{runbooks,helm}/**/*.{yaml,json,tpl}", { cwd: repository }),
     "dist/src/cli.js",
-    "dist/src/store/worker.js",
     "dist/src/operator-kit.js",
     "dist/types/src/operator-kit/index.d.ts",
     "dist/THIRD-PARTY-LICENSES",
-    "dist/demo/slack/page/index.html",
     "manifest.json",
   ])
     assert.ok(files.includes(path), `${path} is packed`);
@@ -44,7 +36,6 @@ test("the packed files run the demo by themselves", async (t) => {
     files.filter((path) => path.endsWith(".ts") && path.startsWith("dist/") && !path.startsWith("dist/types/")),
     [],
   );
-  for (const path of files) cpSync(join(whole, path), join(packed, path));
   const checked = execFileSync(process.execPath, [
     ...[join(packed, "dist/src/cli.js"), "policy", "check"],
     join(packed, "countersign.example.yaml"),

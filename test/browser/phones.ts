@@ -3,23 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { fileURLToPath } from "node:url";
 import { openChromium } from "./chromium.ts";
-import { startDemoProcess } from "./demo-process.ts";
+import { startInstalledDemo } from "./demo-process.ts";
 import { Desk, type PersonName } from "./desk.ts";
 
 export async function demoOnPhones(t: TestContext, story: string) {
   const directory = mkdtempSync(join(tmpdir(), `countersign-${story}-`));
   const browser = await openChromium();
   t.after(() => browser.close());
-  const args = [fileURLToPath(new URL("../../src/cli.ts", import.meta.url)), "demo", "--port", "0"];
-  const demo = await startDemoProcess({
-    command: process.execPath,
-    args,
-    directory,
-    env: process.env,
-    withinMs: 60_000,
-  });
+  const demo = await startInstalledDemo(directory);
   t.after(async () => {
     await demo.stop();
     rmSync(directory, { recursive: true, force: true });

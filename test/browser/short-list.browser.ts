@@ -4,12 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { openChromium } from "./chromium.ts";
-import { startDemoProcess } from "./demo-process.ts";
+import { startInstalledDemo } from "./demo-process.ts";
 import { Desk } from "./desk.ts";
-
-const repository = fileURLToPath(new URL("../..", import.meta.url));
 
 test("with the welcome open, no place that the list can be scrolled to has the day's label over a button", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "countersign-short-list-"));
@@ -18,9 +15,7 @@ test("with the welcome open, no place that the list can be scrolled to has the d
     await browser.close();
     rmSync(directory, { recursive: true, force: true });
   });
-  const command = process.execPath;
-  const args = [join(repository, "src", "cli.ts"), "demo", "--port", "0"];
-  const demo = await startDemoProcess({ command, args, directory, env: process.env, withinMs: 60_000 });
+  const demo = await startInstalledDemo(directory);
   t.after(() => demo.stop());
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
   const desk = new Desk(page, { folder: directory, prefix: "short-list" });

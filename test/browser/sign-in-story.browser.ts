@@ -4,16 +4,14 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import type { Browser, BrowserContext, Locator } from "playwright-core";
 import { signInGreeting } from "../../demo/greeting.ts";
 import { approve, cardOf, openCard } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
-import { type DemoProcess, startDemoProcess } from "./demo-process.ts";
+import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
 import { Desk } from "./desk.ts";
 import { press, signIn, throughBoth } from "./signing-in.ts";
 
-const repository = fileURLToPath(new URL("../..", import.meta.url));
 const clocks = new URL("ten-minutes-later.ts", import.meta.url).href;
 const pictures = process.env.PICTURES ?? mkdtempSync(join(tmpdir(), "countersign-sign-in-pictures-"));
 
@@ -23,13 +21,7 @@ let demo: DemoProcess;
 before(async () => {
   directory = mkdtempSync(join(tmpdir(), "countersign-sign-in-"));
   browser = await openChromium();
-  demo = await startDemoProcess({
-    command: process.execPath,
-    args: ["--import", clocks, join(repository, "src", "cli.ts"), "demo", "--port", "0"],
-    directory,
-    env: process.env,
-    withinMs: 60_000,
-  });
+  demo = await startInstalledDemo(directory, ["--import", clocks]);
 });
 after(async () => {
   await browser?.close();

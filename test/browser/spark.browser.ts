@@ -3,14 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import type { Browser } from "playwright-core";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
-import { type DemoProcess, startDemoProcess } from "./demo-process.ts";
+import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
 import { Desk } from "./desk.ts";
 
-const repository = fileURLToPath(new URL("../..", import.meta.url));
 const pictures = process.env.PICTURES ?? mkdtempSync(join(tmpdir(), "countersign-spark-pictures-"));
 
 let directory: string;
@@ -19,13 +17,7 @@ let demo: DemoProcess;
 before(async () => {
   directory = mkdtempSync(join(tmpdir(), "countersign-spark-"));
   browser = await openChromium();
-  demo = await startDemoProcess({
-    command: process.execPath,
-    args: [join(repository, "src", "cli.ts"), "demo", "--port", "0"],
-    directory,
-    env: process.env,
-    withinMs: 60_000,
-  });
+  demo = await startInstalledDemo(directory);
 });
 after(async () => {
   await browser?.close();

@@ -1,4 +1,4 @@
-// The story in a real browser, on a fresh clone started by the README's commands: asked for by one, countersigned by two.
+// The story in a real browser, on the installed package: asked for by one, countersigned by two.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Locator } from "playwright-core";

@@ -1,17 +1,17 @@
-// What every browser test begins with: a fresh clone, its demo, and chromium on its page.
-import { mkdirSync, rmSync } from "node:fs";
+// The start of the main story: the installed package's demo, and chromium on its page.
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Browser } from "playwright-core";
 import { openChromium } from "./chromium.ts";
-import { type DemoProcess, startDemoProcess } from "./demo-process.ts";
+import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
 import { Desk, type PersonName } from "./desk.ts";
-import { type FreshClone, freshClone } from "./fresh-clone.ts";
 
 const pictures = fileURLToPath(new URL("./out/", import.meta.url));
 
 export interface Stage {
   readonly demo: DemoProcess;
-  readonly clone: FreshClone;
   /** A new browser window of its own, as that person. */
   desk(prefix: string, name: PersonName, screen?: "desktop" | "phone"): Promise<Desk>;
   close(): Promise<void>;
@@ -25,26 +25,19 @@ const screens = {
 export async function openStage(): Promise<Stage> {
   rmSync(pictures, { recursive: true, force: true });
   mkdirSync(pictures, { recursive: true });
-  // First, since a machine without chromium should hear of it before anything is installed.
   const browser = await openChromium();
   const closing: (() => Promise<void> | void)[] = [() => browser.close()];
   const close = async (): Promise<void> => {
     for (const step of closing.splice(0).toReversed()) await step();
   };
   try {
-    const clone = await freshClone();
-    closing.push(() => clone.remove());
-    const demo = await startDemoProcess({
-      command: "npm",
-      args: ["run", "demo", "--", "--port", "0", "--fresh"],
-      directory: clone.directory,
-      env: clone.env,
-      withinMs: 60_000,
-    });
+    const directory = mkdtempSync(join(tmpdir(), "countersign-story-"));
+    closing.push(() => rmSync(directory, { recursive: true, force: true }));
+    const demo = await startInstalledDemo(directory);
     closing.push(async () => {
       await demo.stop();
     });
-    return { demo, clone, desk: (prefix, name, screen) => openDesk(browser, demo, { prefix, name, screen }), close };
+    return { demo, desk: (prefix, name, screen) => openDesk(browser, demo, { prefix, name, screen }), close };
   } catch (error) {
     await close();
     throw error;

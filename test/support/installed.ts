@@ -1,0 +1,50 @@
+// The package as its users have it: built and packed from this working tree, and installed by npm in an empty folder.
+import { execFile } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+
+const run = promisify(execFile);
+const repository = join(import.meta.dirname, "../..");
+
+export interface Installed {
+  /** Where `npm install` ran. */
+  readonly folder: string;
+  /** The package's own folder. */
+  readonly root: string;
+  readonly cli: string;
+}
+
+let installing: Promise<string> | undefined;
+
+/** Installs once, and removes it when this process ends. Processes started afterwards find it by `TEST_INSTALLED`. */
+export async function installedPackage(): Promise<Installed> {
+  installing ??= process.env.TEST_INSTALLED ? Promise.resolve(process.env.TEST_INSTALLED) : install();
+  const folder = await installing;
+  process.env.TEST_INSTALLED = folder;
+  const root = join(folder, "node_modules", "countersign");
+  return { folder, root, cli: join(root, "dist", "src", "cli.js") };
+}
+
+async function install(): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "countersign-installed-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const env = plainEnv(process.env);
+  const packing = [join(repository, "deploy", "package.ts"), "--pack-destination", folder];
+  const { stdout } = await run(process.execPath, packing, { env });
+  await run("npm", ["install", "--no-audit", "--no-fund", "--prefix", folder, `./${stdout.trim()}`], {
+    cwd: folder,
+    env,
+  });
+  return folder;
+}
+
+/** As a terminal of its own has it: nothing of the npm that runs the tests. */
+export function plainEnv(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const kept = Object.entries(env).filter(
+    ([name]) => !/^(npm_(?!config_(cache|registry|userconfig))|INIT_CWD$|NODE_TEST_CONTEXT$|NODE_OPTIONS$)/i.test(name),
+  );
+  const path = (env.PATH ?? "").split(delimiter).filter((part) => !part.endsWith(join("node_modules", ".bin")));
+  return { ...Object.fromEntries(kept), PATH: path.join(delimiter) };
+}
