@@ -1,12 +1,17 @@
-// The main story on a real Kubernetes control plane: our record and the cluster's own audit log tell the same.
+// The main story by the installed package on a real Kubernetes control plane: our record and the cluster's own audit log tell the same.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { promisify } from "node:util";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
+import { installedPackage } from "../support/installed.ts";
+import { startProgram } from "../support/program.ts";
+import { idOf, tell } from "../support/talk.ts";
 import { ana, ben, finn, startPlace } from "../support/town.ts";
 
 let cluster: TestCluster;
@@ -49,13 +54,18 @@ async function releaseTwice(): Promise<void> {
   });
 }
 
-test("a rollback countersigned by two runs on a real cluster, as kubectl would do it, and both records agree", async (t) => {
-  await releaseTwice();
+function imageOfCheckout(): Promise<string> {
+  const path = "jsonpath={.spec.template.spec.containers[0].image}";
+  return output(cluster.kubectl("admin", "-n", namespace, "get", "deployment", "checkout", "-o", path));
+}
+
+test("the installed package rolls back on a real cluster after two approvals, once, and both records agree", async (t) => {
+  const [{ cli }] = await Promise.all([installedPackage(), releaseTwice()]);
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
   const kubeconfig = cluster.kubeconfig("countersign");
   const place = await startPlace(t, { directory, kubeconfig, context: cluster.name });
   const { slack } = place;
-  await place.startBot();
+  const bot = await startProgram(t, place, cli);
   await slack.as(ana).command("#payments", "/ops", `rollback ${namespace}/checkout because v42 is broken`);
   const asked = place.card((message) => message.text.includes("Roll back checkout") && message.text.includes("waits"));
   const card = await asked.catch((error: unknown) => {
@@ -66,25 +76,20 @@ test("a rollback countersigned by two runs on a real cluster, as kubectl would d
     (message) => message.ts === card.ts && JSON.stringify(message.blocks).includes("approved"),
     60_000,
   );
+  assert.equal(await imageOfCheckout(), "registry.test/checkout:v42-broken", "one approval is not enough");
   await place.vote(finn, card, "approve");
   await slack.waitForMessage(
     (message) => message.ts === card.ts && message.text.includes("is done and verified"),
     60_000,
   );
-  const image = await output(
-    cluster.kubectl(
-      "admin",
-      "-n",
-      namespace,
-      "get",
-      "deployment",
-      "checkout",
-      "-o",
-      "jsonpath={.spec.template.spec.containers[0].image}",
-    ),
-  );
-  assert.equal(image, "registry.test/checkout:v41");
-  await place.stopBot();
+  assert.equal(await imageOfCheckout(), "registry.test/checkout:v41");
+  // A proper stop signs the log, which otherwise takes up to a minute. The next start must not write again.
+  assert.equal(await bot.stop(), 0);
+  const restarted = await startProgram(t, place, cli);
+  assert.match(await tell(place, ana, "audit verify"), /entries are intact/);
+  const verify = [cli, "audit", "verify", "--config", place.configFile];
+  assert.match((await promisify(execFile)(process.execPath, verify)).stdout, /intact/);
+  assert.equal(await restarted.stop(), 0);
   const written = (await place.records()).filter((record) => record.code === "write.done");
   assert.equal(written.length, 1);
   const auditId = written[0]?.details.auditId;
@@ -94,8 +99,10 @@ test("a rollback countersigned by two runs on a real cluster, as kubectl would d
   assert.equal(event.verb, "patch");
   assert.equal(event.objectRef?.name, "checkout");
   assert.ok(event.userAgent?.includes(written[0]?.request ?? "?"), `user agent ${event.userAgent} names the request`);
-  assert.deepEqual(
-    place.faults.filter((fault) => fault.startsWith("error")),
-    [],
+  const writes = (await cluster.auditEvents()).filter(
+    ({ verb, userAgent, requestURI }) =>
+      verb === "patch" && userAgent?.includes(idOf(card)) && !requestURI.includes("dryRun"),
   );
+  assert.deepEqual([...new Set(writes.map(({ auditID }) => auditID))], [auditId]);
+  assert.deepEqual([...bot.errors, ...restarted.errors], []);
 });
