@@ -1,0 +1,63 @@
+// 886f920 stored plans with passwords in them. Its own program writes such a plan here, and today's shows and runs it.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { pace } from "../support/procedures.ts";
+import { startProgram } from "../support/program.ts";
+import { approve, ask, cardSays, idOf, tell } from "../support/talk.ts";
+import { ana, ben, chloe, eve, startTown, type Town } from "../support/town.ts";
+import { programOf } from "./program.ts";
+import { releaseIn } from "./releases.ts";
+
+const passwords = { inEnv: "marmot-kettle-4417", inArgs: "walrus-ladder-9023" };
+const anyPassword = new RegExp(Object.values(passwords).join("|"));
+const container = {
+  name: "export",
+  image: "registry.acme.example/data/etl:v7.3.0",
+  args: [`--password=${passwords.inArgs}`],
+  env: [{ name: "LEDGER_PASSWORD", value: passwords.inEnv }],
+};
+const cronJob = {
+  apiVersion: "batch/v1",
+  kind: "CronJob",
+  metadata: { name: "ledger-export", namespace: "data" },
+  spec: {
+    schedule: "0 0 29 2 *",
+    jobTemplate: { spec: { template: { spec: { restartPolicy: "Never", containers: [container] } } } },
+  },
+};
+
+/** Every call to Slack from the one at `from` on, with the content of its files. */
+function sentSince({ slack }: Town, from: number): string {
+  const calls = slack.calls().slice(from);
+  const files = calls.map(({ reply }) => slack.file(String(reply.file_id))?.content.toString());
+  return JSON.stringify([calls.map(({ args }) => args), files]);
+}
+
+test("Guarantee (secrets): a plan that an older release stored with a password is shown without it, and runs with its votes", async (t) => {
+  const town = await startTown(t);
+  const { slack } = town;
+  town.cluster.objects.put(cronJob);
+  const old = await startProgram(t, town, programOf(t, releaseIn("886f920")));
+  const card = await ask(town, ana, "run data/cronjob/ledger-export because the export is late");
+  await approve(town, ben, card);
+  await slack.waitForMessage(({ threadTs, files }) => threadTs === card.ts && files.length > 0, 60_000);
+  assert.equal(await old.stop(), 0);
+  assert.match(sentSince(town, 0), anyPassword, "the release showed it, so its plan holds it");
+
+  const upgradedAt = slack.calls().length;
+  await town.startBot({ pace });
+  const answer = await tell(town, eve, `request ${idOf(card)}`);
+  await slack.waitUntil(() => slack.directMessages(eve).find(({ files }) => files.length > 0), "the diff", 60_000);
+  await town.press(chloe, card, "open-approve");
+  const form = JSON.stringify(await slack.waitForModal(chloe));
+  await approve(town, chloe, card);
+  assert.match(await cardSays(town, card, /is done and verified|replaced/), /is done and verified/);
+
+  const shown = [answer, form, sentSince(town, upgradedAt)].join("\n");
+  assert.match(shown, /LEDGER_PASSWORD/);
+  assert.doesNotMatch(shown, anyPassword);
+  const job = JSON.stringify(
+    town.cluster.objects.list("Job", "data").find((one) => one.metadata.name.includes(idOf(card))),
+  );
+  for (const password of Object.values(passwords)) assert.ok(job.includes(password), "the Job has the real value");
+});
