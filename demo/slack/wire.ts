@@ -2,6 +2,7 @@
 import type { Inside } from "./inside.ts";
 import type { Channel, Enterprise, Message, Obj, StoredFile, User, ViewRecord } from "./records.ts";
 import { APP_ID, BOT_ID, BOT_USER, SLACKBOT, TEAM } from "./seed.ts";
+import { blocksWithShortcodes, withShortcodes } from "./shortcodes.ts";
 
 export function userJson(user: User, enterprise?: Enterprise): Obj {
   const profile = {
@@ -101,10 +102,10 @@ export function messageJson(inside: Inside, message: Message, include?: "metadat
     ...(message.subtype !== "bot_message" && { user: message.user }),
     ts: message.ts,
     team: inside.state.users.get(message.user)?.teamId ?? TEAM.id,
-    text: message.text,
+    text: withShortcodes(message.text),
     ...(message.clientMsgId !== undefined && { client_msg_id: message.clientMsgId }),
     ...(message.botId !== undefined && botFields(inside, message)),
-    ...(message.blocks.length > 0 && { blocks: message.blocks }),
+    ...(message.blocks.length > 0 && { blocks: blocksWithShortcodes(message.blocks) }),
     ...(message.attachments !== undefined && { attachments: message.attachments }),
     ...(message.files.length > 0 && { files: filesJson(inside, message.files), upload: false }),
     ...(message.edited !== undefined && { edited: message.edited }),

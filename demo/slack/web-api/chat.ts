@@ -5,6 +5,7 @@ import { edit, post, remove } from "../messages.ts";
 import { objOf, textOf } from "../read.ts";
 import type { Channel, Message, Obj } from "../records.ts";
 import { BOT_ID, BOT_USER } from "../seed.ts";
+import { withShortcodes } from "../shortcodes.ts";
 import { messageJson } from "../wire.ts";
 import { directChannel } from "./direct.ts";
 import { lacking, type Methods, no, noBecause, ok, type Sought, seek, truthy } from "./method.ts";
@@ -79,18 +80,18 @@ function postEphemeral(inside: Inside, args: Obj): Obj {
 type Own = { readonly kind: "own"; readonly message: Message } | { readonly kind: "no"; readonly reply: Obj };
 
 /** The app's own stored message; an ephemeral one does not exist for the Web API. */
-function ownMessage(inside: Inside, args: Obj, refusal: string): Own {
+function ownMessage(inside: Inside, args: Obj, refusal: { readonly notOwn: string; readonly archived: string }): Own {
   const sought = seek(inside, args);
   if (sought.kind === "no") return sought;
   const message = inside.state.message(sought.channel.id, textOf(args.ts));
   if (message === undefined || message.ephemeralTo !== undefined) return { kind: "no", reply: no("message_not_found") };
-  if (message.user !== BOT_USER) return { kind: "no", reply: no(refusal) };
-  if (sought.channel.archived) return { kind: "no", reply: no("is_archived") };
+  if (message.user !== BOT_USER) return { kind: "no", reply: no(refusal.notOwn) };
+  if (sought.channel.archived) return { kind: "no", reply: no(refusal.archived) };
   return { kind: "own", message };
 }
 
 function update(inside: Inside, args: Obj): Obj {
-  const own = ownMessage(inside, args, "cant_update_message");
+  const own = ownMessage(inside, args, { notOwn: "cant_update_message", archived: "is_inactive" });
   if (own.kind === "no") return own.reply;
   if (textOf(args.text).length > MAX_UPDATE_TEXT) return no("msg_too_long");
   const content = readContent(args);
@@ -109,13 +110,13 @@ function update(inside: Inside, args: Obj): Obj {
   return ok({
     channel: message.channel,
     ts: message.ts,
-    text: message.text,
+    text: withShortcodes(message.text),
     message: messageJson(inside, message, "metadata"),
   });
 }
 
 function deleteMessage(inside: Inside, args: Obj): Obj {
-  const own = ownMessage(inside, args, "cant_delete_message");
+  const own = ownMessage(inside, args, { notOwn: "cant_delete_message", archived: "is_archived" });
   if (own.kind === "no") return own.reply;
   remove(inside, own.message);
   return ok({ channel: own.message.channel, ts: own.message.ts });

@@ -2,28 +2,32 @@
 import type { Json } from "../../../core/json.ts";
 import { at } from "../../../core/json.ts";
 
-/**
- * The letters and digits that a message shows, without what Slack rewrites by itself (emoji, spaces, markup): equal exactly
- * when nobody changed the words.
- */
+/** Slack returns emoji as `:name:` (docs.slack.dev/messaging/formatting-message-text). Some hold a letter or a digit: ℹ, 1️⃣. */
+const emoji =
+  /(?:[#*0-9]\uFE0F?\u20E3|\p{Extended_Pictographic}|\p{Regional_Indicator}|\p{Emoji_Modifier})(?:\uFE0E|\uFE0F|\u200D)*/gu;
+const anyEmoji = ":emoji:";
+/** The closing colon stays, since it may open the next name: in `12:30:warning:` nobody can tell which pair is the emoji. */
+const shortcode = /:[a-z0-9_+-]+(?=:)/g;
+
+/** The letters and digits that a message shows, without what Slack rewrites by itself: emoji, spaces and markup. */
 export function leafLetters(message: Json): string {
-  const found: string[] = [];
-  const walk = (value: Json | undefined): void => {
-    if (Array.isArray(value)) for (const item of value) walk(item);
-    else if (typeof value === "object" && value !== null) {
-      for (const [key, item] of Object.entries(value)) {
-        if (typeof item !== "string") walk(item);
-        else if (key === "text" || key === "value" || key === "url" || key === "user_id") found.push(item);
-      }
-    }
-  };
-  walk(at(message, "blocks"));
-  return found
-    .map((text) =>
-      text
-        .replace(/:[a-z0-9_+-]+:/g, "")
-        .replace(/&(?:amp|lt|gt);/g, "")
-        .replace(/[^\p{L}\p{N}]/gu, ""),
-    )
-    .join("|");
+  return textOf(at(message, "blocks"))
+    .replace(emoji, anyEmoji)
+    .replace(shortcode, "")
+    .replace(/&(?:amp;)*(?:lt;|gt;)?/g, "")
+    .replace(/[^\p{L}\p{N}|]/gu, "");
+}
+
+/** Rich text may come back split at each emoji, so its pieces are joined without a separator. */
+function textOf(value: Json | undefined): string {
+  if (Array.isArray(value)) return value.map(textOf).join("");
+  if (typeof value !== "object" || value === null) return "";
+  const type = at(value, "type");
+  if (type === "emoji") return anyEmoji;
+  const texts = Object.entries(value).map(([key, item]) => {
+    if (typeof item !== "string") return textOf(item);
+    if (key !== "text" && key !== "value" && key !== "url" && key !== "user_id") return "";
+    return type === "text" ? item : `|${item}|`;
+  });
+  return texts.join("");
 }
