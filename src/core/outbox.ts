@@ -23,6 +23,8 @@ export interface OutboxMessage {
   readonly request: RequestId | null;
   /** audit lines may be gathered into one message when they come faster than the channel's pace. */
   readonly lane: "answer" | "card" | "story" | "audit";
+  /** If it can't be posted, those who approved its request get it too, besides the requester. */
+  readonly notifyApprovers?: true;
 }
 
 export interface OutboxRow extends OutboxMessage {
@@ -41,4 +43,21 @@ export interface SentMessage {
   readonly channelId: string;
   readonly ts: string;
   readonly sentAt: number;
+}
+
+/** A file that Slack does not take, though it took the message. */
+export interface RefusedFile {
+  readonly name: string;
+  /** Messages that say so and hold its text. */
+  readonly asText: readonly Message[];
+}
+
+/** The key of all messages that replace the refused files of this one. */
+export const filesAsTextKey = (key: string): string => `files:${key}`;
+
+/** Hears of what Slack refuses for good. Each call comes before the row is marked, so it may come twice; if it throws, the row stays. */
+export interface OutboxListener {
+  /** `retry`: its incident is moving to another channel, so the row must wait. */
+  undelivered(row: OutboxRow, reason: string): Promise<"drop" | "retry">;
+  fileRefused(row: OutboxRow, file: RefusedFile): Promise<void>;
 }

@@ -140,6 +140,8 @@ export interface Request {
   readonly incident?: string;
   /** Of a private incident: who has a copy of its card in a direct message. */
   readonly directTo?: readonly string[];
+  /** Slack refused the file of its card, so the approval form holds the whole diff. */
+  readonly diffInForm?: true;
   /** How often its card moved to another channel. */
   readonly moves?: number;
   /** Of a private incident: what its plan has in place of the reason. */
@@ -244,4 +246,9 @@ export function standingVotes(request: Request): readonly Vote[] {
       vote.version === request.version &&
       vote.digest === request.plan.digest,
   );
+}
+
+/** The Slack ids of those whose approval stands. */
+export function approvingUsers(request: Request): readonly string[] {
+  return standingVotes(request).flatMap(({ choice, voter }) => (choice === "approve" ? [voter.userId] : []));
 }

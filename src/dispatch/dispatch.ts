@@ -2,7 +2,7 @@
 
 import { credentialKinds, credentialRefusal } from "../core/credentials.ts";
 import type { RequestId } from "../core/ids.ts";
-import type { SentMessage } from "../core/outbox.ts";
+import type { OutboxListener, SentMessage } from "../core/outbox.ts";
 import type { Person } from "../core/person.ts";
 import type { Behind, JobHandlers } from "../core/ports/jobs.ts";
 import type { Job } from "../core/ports/store.ts";
@@ -48,6 +48,7 @@ import { tellOthers } from "./request/telling.ts";
 import { transition } from "./request/transition.ts";
 import { callBack } from "./statements/callback.ts";
 import { advanceTimed } from "./timed/job.ts";
+import { outboxListener } from "./undelivered/listener.ts";
 import { openVote, vote } from "./vote/vote.ts";
 import { advanceWindow } from "./windows/job.ts";
 
@@ -59,6 +60,7 @@ export interface Dispatch {
   waits(job: Job, behind: Behind): Promise<void>;
   /** To be called after a message reached Slack: a card that stands whole is where votes begin. */
   sent(sent: SentMessage): Promise<void>;
+  readonly outbox: OutboxListener;
   /** Looks for what an earlier process left: executions interrupted; and, from then on, cards posted and not recorded. */
   start(): Promise<void>;
   /** Writes what is gathered and hands over what is watched: to another replica, or to the next start. */
@@ -94,6 +96,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     jobs: jobHandlers(handling),
     waits: (job, behind) => tellWaits(deps, job, behind),
     sent: (sent) => posted(deps, sent),
+    outbox: outboxListener(deps),
     castVote: (input, proof) =>
       guardedReply(deps, async () => {
         const voter = await personAt(deps, input.origin, null);

@@ -1,9 +1,9 @@
 // What works by itself once the bot is open: messages leave, jobs run.
 import type { Jobs } from "../core/ports/jobs.ts";
-import type { OutboxReads } from "../core/ports/store.ts";
 import type { Dispatch } from "../dispatch/dispatch.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
+import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
 import type { QueueSource } from "../jobs/queue.ts";
 import type { Base } from "./base.ts";
 import { startJobs } from "./jobs.ts";
@@ -28,8 +28,9 @@ export function startWorkers(
   const { store } = record;
   const office = database === null ? ownOffice(clock) : holdOffice("outbox", { store, clock, log });
   closing.add(() => office.stop());
-  const marks: OutboxReads = {
+  const marks: OutboxStore = {
     ...store.outbox,
+    ...dispatch.outbox,
     // Whoever is alone with the store need not write down that it is.
     ...(database === null ? { claim: async () => "claimed" } : {}),
     markSent: async (ids, sent, how) => {

@@ -66,6 +66,7 @@ export const families = {
   },
   countersign_outbox_messages: { kind: "gauge", help: "Messages that wait for Slack." },
   countersign_outbox_oldest_seconds: { kind: "gauge", help: "How long the oldest of them has waited." },
+  countersign_outbox_dropped_total: { kind: "counter", help: "Messages that Slack refused for good." },
   countersign_cluster_cache_warm: {
     kind: "gauge",
     help: "1 once the cluster's objects are loaded.",

@@ -25,6 +25,10 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
         await store.outbox.markSent(ids, sent, how);
         if (how.isNew) watch.posted?.();
       },
+      async markDropped(id, reason) {
+        await store.outbox.markDropped(id, reason);
+        metrics.count("countersign_outbox_dropped_total");
+      },
     },
     async transact(work) {
       const from = stopwatch();

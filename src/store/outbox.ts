@@ -80,6 +80,11 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
       const row = await database.selectFrom("sent").selectAll().where("key", "=", key).executeTakeFirst();
       return row === undefined ? null : { key: row.key, channelId: row.channel, ts: row.ts, sentAt: row.sent_at };
     },
+    async unsent(key) {
+      const rows = await database.selectFrom("outbox").select("dropped").where("key", "=", key).execute();
+      if (rows.length === 0) return null;
+      return rows.some(({ dropped }) => dropped === null) ? "waiting" : "dropped";
+    },
     async keyOf(channelId, ts) {
       const row = await database
         .selectFrom("sent")

@@ -265,7 +265,10 @@ test("a final no names its reason, and a rejected token is not final", async (t)
   assert.match(why(await rooms.writeCanvas(id, "x")), /plan or settings allow no canvas/);
   slack.failNext("conversations.create", { error: "restricted_action" });
   assert.match(why(await rooms.create(wanted("inc-2"))), /a workspace setting forbids it/);
+  assert.equal(await rooms.state(id), "open");
   await rooms.archive(id);
+  assert.equal(await rooms.state(id), "archived");
+  assert.equal(await rooms.state("C0NOWHERE"), "gone");
   assert.match(why(await rooms.pin(id, ts)), /the channel is archived/);
   slack.setChannel(id, { kind: "private", members: [ANA] });
   assert.match(why(await rooms.members(id)), /it is not in the channel/);

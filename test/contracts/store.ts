@@ -434,8 +434,11 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.equal((await store.outbox.due(now, 10)).length, 1);
     assert.equal((await store.outbox.due(now + 5, 10))[0]?.attempts, 1);
     await store.outbox.markDropped(first.id, "channel_not_found");
+    assert.deepEqual([await store.outbox.unsent("one"), await store.outbox.unsent("two")], ["waiting", null]);
     assert.equal((await store.outbox.due(now + 5, 10)).length, 1);
     assert.equal((await store.outbox.backlog()).count, 1);
+    for (const { id } of await store.outbox.due(now + 5, 10)) await store.outbox.markDropped(id, "is_archived");
+    assert.equal(await store.outbox.unsent("one"), "dropped");
   });
 
   rule("a long line of one channel is not in the way of another's", async (store) => {

@@ -11,7 +11,7 @@ import { allSent } from "../faults/history/idle.ts";
 import { clusterName, clusterNamesOf, granted, hears, startGranting } from "../support/granting.ts";
 import { declared } from "../support/incidents.ts";
 import { accountUser, letAccount, pace, withRunbooks } from "../support/procedures.ts";
-import { errorsApartFromLeaps, hurried } from "../support/story.ts";
+import { errorsOf, hurried } from "../support/story.ts";
 import { approve, cardOf, cardSays, carriedOut, requestIn, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, breachesOf, dev, eve, finn, writesOf } from "../support/town.ts";
 
@@ -79,7 +79,7 @@ test("Guarantee (delivery): Nobody reviews their own access, and a revocation ne
     false,
   ]);
   await town.stopBot();
-  assert.deepEqual([errorsApartFromLeaps(town), breachesOf(town.slack)], [[], []]);
+  assert.deepEqual([errorsOf(town), breachesOf(town.slack)], [[], []]);
 
   const path = (name: string) => join(town.directory, name);
   await town.exportLog(path("log"));

@@ -25,7 +25,7 @@ import { withMapping } from "../support/linked.ts";
 import { pace } from "../support/procedures.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
 import { withPolicy } from "../support/shared-town.ts";
-import { errorsApartFromLeaps, hurried, until } from "../support/story.ts";
+import { errorsOf, hurried, until } from "../support/story.ts";
 import { approve, cardOf, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, breachesOf, chloe, dev, finn, identitySecrets, startTown, writesOf } from "../support/town.ts";
 
@@ -485,7 +485,7 @@ test("the approval service", async (t) => {
       const words = ["approval", "verify", file("yes.jwt", `${first.statement}\r\n`), ...keys, "--caller", "gateway"];
       assert.equal((await runCli([...words, "--action", "drop-table", "--parameters", parameters])).code, 0);
       assert.equal((await runCli([...words, "--action", "migrate", "--parameters", parameters])).code, 1);
-      assert.deepEqual([writesOf(town.cluster), breachesOf(slack), errorsApartFromLeaps(town)], [[], [], []]);
+      assert.deepEqual([writesOf(town.cluster), breachesOf(slack), errorsOf(town)], [[], [], []]);
     },
   );
 });

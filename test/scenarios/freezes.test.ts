@@ -4,16 +4,7 @@ import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { momentText } from "../../src/core/zone.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import {
-  errorsApartFromLeaps,
-  errorsOf,
-  faultOnce,
-  isWriteTo,
-  plant,
-  released,
-  timePasses,
-  writesFor,
-} from "../support/story.ts";
+import { errorsOf, faultOnce, isWriteTo, plant, released, timePasses, writesFor } from "../support/story.ts";
 import { approve, ask, cardOf, cardSays, idOf, oneApproval, requestIn, saysOf, tell } from "../support/talk.ts";
 import { ana, ben, eve, finn, startTown, type Town, writesOf } from "../support/town.ts";
 
@@ -196,5 +187,5 @@ test("a freeze on the next days of a calendar begins and ends by the calendar's 
   assert.match(await tell(town, ana, "restart shop/one"), /the season begins \(frozen by eve/);
   await timePasses({ town, clock }, 2 * day);
   requestIn(await tell(town, ana, "restart shop/one"));
-  assert.deepEqual(errorsApartFromLeaps(town), []);
+  assert.deepEqual(errorsOf(town), []);
 });

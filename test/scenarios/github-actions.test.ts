@@ -6,7 +6,7 @@ import { commitOf, type SampleRun } from "../../src/integrations/github-actions/
 import { app, appKey, startGithub } from "../integrations/github-actions/server.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { pace } from "../support/procedures.ts";
-import { errorsApartFromLeaps } from "../support/story.ts";
+import { errorsOf } from "../support/story.ts";
 import { approve, ask, cardSays, idOf, oneApproval, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, breachesOf, chloe, finn, startTown, writesOf } from "../support/town.ts";
 import { written } from "../support/written.ts";
@@ -190,5 +190,5 @@ test("GitHub Actions from Slack", async (t) => {
     for (const wanted of ["request.created", "deployment.rejected"])
       assert.equal(records.filter(({ code }) => code === wanted).length, 1);
   });
-  assert.deepEqual([...errorsApartFromLeaps(town), ...breachesOf(slack)], []);
+  assert.deepEqual([...errorsOf(town), ...breachesOf(slack)], []);
 });

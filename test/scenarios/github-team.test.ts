@@ -9,7 +9,7 @@ import { runCli } from "../cli/capture.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
 import { goodToken, serveStandIn } from "../support/stood-in.ts";
-import { breathMs, errorsApartFromLeaps, timePasses } from "../support/story.ts";
+import { breathMs, errorsOf, timePasses } from "../support/story.ts";
 import { approve, ask, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
 import type { TlsApi } from "../support/tls-api.ts";
 import { ana, ben, chloe, dev, eve, identitySecrets, startTown, type Town } from "../support/town.ts";
@@ -113,7 +113,7 @@ test("two votes make a member of a team, its time takes them out, and so does re
 
   assert.match(await tell(town, ana, `grant <@${eve}> breakers for 1h because x`), /has no account number 999/);
   assert.match(await tell(town, ana, "grant me breakers for 1h because x"), /has no github_id/);
-  assert.deepEqual(errorsApartFromLeaps(town), []);
+  assert.deepEqual(errorsOf(town), []);
   await town.stopBot();
   const records = JSON.stringify(await town.records());
   assert.ok(

@@ -11,15 +11,7 @@ import {
   mayReadPods,
   startGranting,
 } from "../support/granting.ts";
-import {
-  breathMs,
-  errorsApartFromLeaps,
-  faultOnce,
-  hurried,
-  isRecorded,
-  isWriteTo,
-  timePasses,
-} from "../support/story.ts";
+import { breathMs, errorsOf, faultOnce, hurried, isRecorded, isWriteTo, timePasses } from "../support/story.ts";
 import { approve, ask, cardSays, idOf, saysOf, tell, tellOnce, wordsOf } from "../support/talk.ts";
 import { actionIdOf, ana, ben, breachesOf, chloe, dev, eve, finn } from "../support/town.ts";
 
@@ -35,7 +27,7 @@ async function isGone({ town }: Granting, id: string): Promise<void> {
 }
 
 function noErrors({ town }: Granting): void {
-  assert.deepEqual(errorsApartFromLeaps(town), []);
+  assert.deepEqual(errorsOf(town), []);
   assert.deepEqual(breachesOf(town.slack), []);
 }
 

@@ -8,7 +8,7 @@ import type { IdentityConfig } from "../../src/core/config.ts";
 import { openBrowser } from "../support/browser.ts";
 import { granted, hears, startGranting } from "../support/granting.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { errorsApartFromLeaps } from "../support/story.ts";
+import { errorsOf } from "../support/story.ts";
 import { tell, wordsOf } from "../support/talk.ts";
 import { actionIdOf, ben, dev } from "../support/town.ts";
 
@@ -82,5 +82,5 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
     one.isFile(),
   ))
     assert.ok(!readFileSync(join(file.parentPath, file.name), "latin1").includes(token), file.name);
-  assert.deepEqual(errorsApartFromLeaps(town), []);
+  assert.deepEqual(errorsOf(town), []);
 });

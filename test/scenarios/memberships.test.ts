@@ -5,7 +5,7 @@ import type { RoleConfig } from "../../src/core/access.ts";
 import type { Config } from "../../src/core/config.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { breathMs, errorsApartFromLeaps, hurried, isRecorded, recorded, timePasses } from "../support/story.ts";
+import { breathMs, errorsOf, hurried, isRecorded, recorded, timePasses } from "../support/story.ts";
 import { approve, ask, cardSays, idOf, requestIn, tell, tellOnce, wordsOf } from "../support/talk.ts";
 import { ana, ben, chloe, dev, eve, startTown, type Town } from "../support/town.ts";
 
@@ -78,7 +78,7 @@ test("somebody becomes a member when it is countersigned, and is taken out at th
   const codes = records.map((record) => record.code);
   assert.ok(codes.lastIndexOf("write.intended") < codes.lastIndexOf("write.done"));
   assert.equal(codes.at(-1), "grant.ended");
-  assert.deepEqual(errorsApartFromLeaps(town), []);
+  assert.deepEqual(errorsOf(town), []);
 });
 
 test("an answer that was lost after it was done is found done, and not sent again", async (t) => {

@@ -10,7 +10,7 @@ import {
   mayReadPods,
   startGranting,
 } from "../support/granting.ts";
-import { breathMs, errorsApartFromLeaps, timePasses } from "../support/story.ts";
+import { breathMs, errorsOf, timePasses } from "../support/story.ts";
 import { approve, ask, cardSays, idOf, tell } from "../support/talk.ts";
 import { ana, ben, chloe, dev } from "../support/town.ts";
 
@@ -39,7 +39,7 @@ test("a longer grant is given while a shorter one runs, and goes on without a ga
   await timePasses(here, 2 * hour);
   await isGone(here, long);
   assert.equal(await devMay(here), false);
-  assert.deepEqual(errorsApartFromLeaps(here.town), []);
+  assert.deepEqual(errorsOf(here.town), []);
 });
 
 test("what was approved is given, also when another grant has been extended beyond it; each is revoked by itself", async (t) => {

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { isOnDisk } from "../audit/pruning-place.ts";
 import { runCli } from "../cli/capture.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { errorsApartFromLeaps, plant, released } from "../support/story.ts";
+import { errorsOf, plant, released } from "../support/story.ts";
 import { approve, ask, cardSays, idOf, oneApproval, requestIn, saysOf, tell } from "../support/talk.ts";
 import { ana, ben, eve, startTown } from "../support/town.ts";
 
@@ -73,5 +73,5 @@ test("a request and its records lose their words when their time is over, and wh
   assert.equal((await cli("prove", id, "--out", join(town.directory, "again"), "--archive", archive)).code, 0);
   const replayed = await runCli(["policy", "replay", town.configFile]);
   assert.match(replayed.out, /^[1-9]\d* pruned entries may be from that time. They can't be replayed\.$/m);
-  assert.deepEqual(errorsApartFromLeaps(town), []);
+  assert.deepEqual(errorsOf(town), []);
 });

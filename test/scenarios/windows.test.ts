@@ -6,7 +6,7 @@ import { allSent } from "../faults/history/idle.ts";
 import { declared } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { leap, letAccount, pace, withRunbooks } from "../support/procedures.ts";
-import { errorsApartFromLeaps } from "../support/story.ts";
+import { errorsOf } from "../support/story.ts";
 import { approve, cardSays, carriedOut, oneApproval, tell, wordsOf } from "../support/talk.ts";
 import { ana, ben, breachesOf, eve, startTown, type Town } from "../support/town.ts";
 
@@ -76,7 +76,7 @@ test("Guarantee (delivery): An upgrade window freezes everything but its place, 
   assert.match(await tell(town, ana, "freezes"), /Nothing is frozen/);
   await town.stopBot();
   assert.equal((await town.records()).filter(({ code }) => code === "window.ended").length, 2);
-  assert.deepEqual([errorsApartFromLeaps(town), breachesOf(town.slack)], [[], []]);
+  assert.deepEqual([errorsOf(town), breachesOf(town.slack)], [[], []]);
 });
 
 test("Guarantee (delivery): A window needs an approval, and the rules on freeze, unfreeze and reads hold for upgrades", async (t) => {

@@ -40,13 +40,15 @@ export async function incidentTown(t: Ending, options: TownOptions & { named?: R
   const named = (name: string) => ({ WEBHOOK_TOKEN: webhookToken, ...options.named })[name];
   const secrets = { botToken, appToken, apiUrl, signingSecret: null, named, databaseUrl: town.databaseUrl };
   let port: number | null = null;
+  let operationsPort: number | null = null;
   const start = async () => {
-    ({ port } = await town.startBot({ clock, pace, secrets }));
+    ({ port, operationsPort } = await town.startBot({ clock, pace, secrets }));
   };
   await start();
   const webhookUrl = () => `http://127.0.0.1:${port}/alertmanager`;
   const fire = (alerts: readonly object[], token?: string) => fireAt(webhookUrl(), alerts, token);
-  return { ...town, clock, start, fire, webhookUrl };
+  const metrics = async () => (await fetch(`http://127.0.0.1:${operationsPort}/metrics`)).text();
+  return { ...town, clock, start, fire, webhookUrl, metrics };
 }
 
 /** All words of a message on one line. */

@@ -1,21 +1,25 @@
 // The outbox part of a store in memory, with the rules of its port, for tests of what sends it.
-import type { OutboxMessage, OutboxRow, SentMessage } from "../../src/core/outbox.ts";
+import type { OutboxListener, OutboxMessage, OutboxRow, SentMessage } from "../../src/core/outbox.ts";
 import type { OutboxReads } from "../../src/core/ports/store.ts";
 
-export interface MemoryOutbox extends OutboxReads {
+export interface MemoryOutbox extends OutboxReads, OutboxListener {
   put(message: OutboxMessage, now: number): number;
   /** Puts a row back as it was, as when the process ended before it could be marked. */
   restore(row: OutboxRow): void;
   readonly waiting: () => readonly OutboxRow[];
   readonly dropped: ReadonlyMap<number, string>;
   readonly sentRows: readonly number[];
+  /** What the listener heard: `KEY: REASON` of a dropped row, or the name of a refused file. */
+  readonly reported: readonly string[];
 }
 
 export function memoryOutbox(): MemoryOutbox {
   const rows = new Map<number, OutboxRow>();
   const sent = new Map<string, SentMessage>();
   const dropped = new Map<number, string>();
+  const droppedKeys = new Set<string | undefined>();
   const sentRows: number[] = [];
+  const reported: string[] = [];
   let last = 0;
   return {
     put: (message, now) => {
@@ -30,6 +34,12 @@ export function memoryOutbox(): MemoryOutbox {
     waiting: () => [...rows.values()],
     dropped,
     sentRows,
+    reported,
+    undelivered: async ({ key }, reason) => {
+      reported.push(`${key}: ${reason}`);
+      return "drop";
+    },
+    fileRefused: async (_, { name }) => void reported.push(name),
     due: async (now, perChannel, leftOut = []) => {
       const lines = Map.groupBy(
         [...rows.values()].filter(({ to }) => !leftOut.includes(to.channelId)),
@@ -39,6 +49,10 @@ export function memoryOutbox(): MemoryOutbox {
       return first.sort((one, other) => one.id - other.id);
     },
     sent: async (key) => sent.get(key) ?? null,
+    unsent: async (key) => {
+      if ([...rows.values()].some((row) => row.key === key)) return "waiting";
+      return droppedKeys.has(key) ? "dropped" : null;
+    },
     keyOf: async (channelId, ts) =>
       [...sent.values()].find((one) => one.channelId === channelId && one.ts === ts)?.key ?? null,
     claim: async (ids) => (ids.every((id) => rows.has(id)) ? "claimed" : "refused"),
@@ -60,6 +74,7 @@ export function memoryOutbox(): MemoryOutbox {
       rows.set(id, { ...row, dueAt, attempts: row.attempts + 1, doubtUntil: doubtUntil ?? row.doubtUntil });
     },
     markDropped: async (id, reason) => {
+      droppedKeys.add(rows.get(id)?.key);
       rows.delete(id);
       dropped.set(id, reason);
     },

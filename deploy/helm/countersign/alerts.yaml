@@ -47,6 +47,12 @@ groups:
         annotations:
           summary: Messages to Slack are more than five minutes late.
           runbook: docs/runbooks.md#countersignmessageslate
+      - alert: CountersignMessagesDropped
+        expr: sum(increase(countersign_outbox_dropped_total[15m])) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: Slack refused messages of the bot for good.
+          runbook: docs/runbooks.md#countersignmessagesdropped
       - alert: CountersignAcknowledgementsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(countersign_ack_seconds_bucket[5m]))) > 1
         for: 10m

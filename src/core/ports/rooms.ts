@@ -46,6 +46,8 @@ export interface Rooms {
   pin(channelId: string, ts: string): Promise<Refusal | null>;
   bookmark(channelId: string, bookmarks: readonly Bookmark[]): Promise<Refusal | null>;
   archive(channelId: string): Promise<Refusal | null>;
+  /** `gone`: it was deleted, or it is private and the bot was removed. */
+  state(channelId: string): Promise<"open" | "archived" | "gone" | Refusal>;
   /** As of now, without the bot. */
   members(channelId: string): Promise<readonly string[] | Refusal>;
   /** A reply in a thread too; null where it is deleted. */

@@ -302,6 +302,8 @@ export interface OutboxReads {
    */
   due(now: number, perChannel: number, leftOut?: readonly string[]): Promise<readonly OutboxRow[]>;
   sent(key: string): Promise<SentMessage | null>;
+  /** Of a message that was not sent; null where there is no row of that key. */
+  unsent(key: string): Promise<"waiting" | "dropped" | null>;
   /** The key of a message by where it stands. */
   keyOf(channelId: string, ts: string): Promise<string | null>;
   /**

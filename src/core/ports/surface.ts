@@ -91,6 +91,8 @@ export interface VoteForm {
   /** Bound to request, version, digest, choice and voter; one use. */
   readonly token: string;
   readonly body: Message;
+  /** The card has no files. The form must show the body's attachments whole before it takes the vote. */
+  readonly showsFiles?: true;
   readonly reason: "optional" | "required";
   readonly reasonHint: string;
 }

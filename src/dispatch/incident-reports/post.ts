@@ -1,8 +1,9 @@
 // Posts the report in the incident's channel: when it is resolved, and before the channel is archived.
 import type { Incident } from "../../core/incident.ts";
 import { code, type Message } from "../../core/message.ts";
+import { filesAsTextKey } from "../../core/outbox.ts";
 import type { ShownReport } from "../../core/ports/incident-reports.ts";
-import { StoreUnavailable } from "../../core/ports/store.ts";
+import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import { reportMessage } from "../../incidents/report/messages.ts";
 import { channelOf } from "../../incidents/step.ts";
 import { notice } from "../../incidents/words.ts";
@@ -66,7 +67,7 @@ export async function postFinalReport(handling: Handling, incident: Incident): P
   const { since, key: posted } = closing?.endedAt === endedAt ? closing : { since: at, key: null };
   const againAt = at + Math.round(Math.min(60_000, Math.max(300, (at - since) / 5)));
   const isOver = at - since >= waitMostMs;
-  if (!isOver && posted !== null && (await deps.store.outbox.sent(posted)) === null) return againAt;
+  if (!isOver && posted !== null && !(await isPostedWhole(deps.store, posted))) return againAt;
   const shown = await tryReport(handling, incident);
   if (isOver) {
     deps.log.warn("archiving no longer waits for the report", { incident: id });
@@ -83,4 +84,8 @@ export async function postFinalReport(handling: Handling, incident: Incident): P
     return { incident: withReport(now, { closing: { endedAt, since, key } }) };
   });
   return againAt;
+}
+
+async function isPostedWhole({ outbox }: Store, key: string): Promise<boolean> {
+  return (await outbox.sent(key)) !== null && (await outbox.unsent(filesAsTextKey(key))) !== "waiting";
 }

@@ -3,6 +3,7 @@
 import type { Asking } from "../../core/action.ts";
 import type { Incident } from "../../core/incident.ts";
 import type { Incidents } from "../../core/ports/incidents.ts";
+import { TryLater } from "../../core/ports/rooms.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { actOn } from "../../incidents/life.ts";
@@ -10,6 +11,7 @@ import { mergeSteps } from "../../incidents/merge.ts";
 import type { Deps } from "../deps.ts";
 import { findIncident, findToChange } from "../incident-record/find.ts";
 import { changeIncident, storeStep } from "../incident-record/store-step.ts";
+import { leaveClosedRoom } from "./closed-room.ts";
 import { declareIncident, occasionOf } from "./declare.ts";
 import { makePrivate } from "./make-private.ts";
 import { addNote } from "./notes.ts";
@@ -30,6 +32,7 @@ export function incidentsPort(deps: Deps): Incidents {
     async act(id, act, asking) {
       const found = await (act.kind === "join" ? findIncident : findToChange)(deps, id, asking);
       if (isRefusal(found)) return found;
+      if (act.kind === "reopen") await leaveClosedRoom(deps, found).catch(ignoreOutage);
       return changeIncident(deps, { id: found.id, actor: asking.person }, (incident) =>
         actOn(incident, act, occasionOf(deps, asking.person)),
       );
@@ -40,6 +43,11 @@ export function incidentsPort(deps: Deps): Incidents {
     sendUpdate: (id, text, asking) => on(id, asking, (incident) => sendUpdate(deps, incident, text, asking.person)),
     timeline: ({ id, merged }, limit) => deps.store.incidents.timeline([id, ...merged], { limit }),
   };
+}
+
+/** Reopening does not wait for Slack. The first message that an archived channel refuses moves the incident too. */
+function ignoreOutage(error: unknown): void {
+  if (!(error instanceof TryLater)) throw error;
 }
 
 async function merge(

@@ -66,7 +66,7 @@ function reduced({ key, lane, message, request }: OutboxMessage, { id }: Inciden
 
 function directCopies(one: OutboxMessage, request: Request | null): readonly OutboxMessage[] {
   if (request?.directTo === undefined || requestOfCard(one.key) === null) return [];
-  const isAsking = request.state === "pending" && one.key === cardKey(request);
+  const isAsking = request.state === "pending" && one.key === cardKey(request) && request.diffInForm !== true;
   const attachments = isAsking ? diffAttachment(request.plan, `${request.id}-v${request.version}`) : [];
   return request.directTo.map((userId) => ({
     ...one,

@@ -60,6 +60,7 @@ export function requestCard(facts: CardFacts): Message {
     ...runParts(request),
     ...incidentParts(request),
     ...cardPlanParts(request.plan),
+    ...diffInFormParts(request),
     ...voteParts(request),
     ...stepParts(request),
     ...demandParts(request),
@@ -67,10 +68,17 @@ export function requestCard(facts: CardFacts): Message {
     { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(request.id)] },
   ];
   const attachments =
-    request.state === "planned" || request.state === "approved"
+    (request.state === "planned" || request.state === "approved") && request.diffInForm !== true
       ? diffAttachment(request.plan, `${request.id}-v${request.version}`)
       : [];
   return message(noticeOf(request), parts, attachments);
+}
+
+function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
+  if (diffInForm !== true) return [];
+  const isAsked = state === "planned" || state === "pending";
+  const where = isAsked ? "The approval form shows all of it." : `To read it: \`/ops request ${id}\``;
+  return [{ kind: "text", icon: "info", text: commands(`Slack refused the file with the diff. ${where}`) }];
 }
 
 /** An earlier version's card: without buttons, with what changed since. */

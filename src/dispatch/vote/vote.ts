@@ -4,7 +4,14 @@ import { demandWords, mayVote } from "../../approvals/may-vote.ts";
 import { examplesOf } from "../../approvals/reason.ts";
 import { stepUpFor } from "../../approvals/step-up.ts";
 import { unreadable } from "../../approvals/unreadable.ts";
-import { planParts, requestFields, sentence, stateOf, voteParts } from "../../commands/render/request.ts";
+import {
+  diffAttachment,
+  planParts,
+  requestFields,
+  sentence,
+  stateOf,
+  voteParts,
+} from "../../commands/render/request.ts";
 import { sentence as commands } from "../../core/command-text.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, person } from "../../core/message.ts";
@@ -64,6 +71,7 @@ export async function openVote(
     choice,
     token: voteToken({ request, choice, userId: voter.account.userId }, deps.clock.now()),
     body: formBody(request, choice),
+    ...(choice === "approve" && request.diffInForm === true ? { showsFiles: true } : {}),
     reason: rule === "optional" ? "optional" : "required",
     reasonHint: reasonHint(request, choice),
   };
@@ -149,7 +157,8 @@ function formBody(request: Request, choice: "approve" | "deny"): Message {
       ],
     },
   ];
-  return message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts);
+  const diff = choice === "approve" && request.diffInForm === true ? diffAttachment(request.plan, request.id) : [];
+  return message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts, diff);
 }
 
 /** What an approval takes beyond the click is said before it is given; a denial takes nothing. */

@@ -70,6 +70,23 @@ export function isTokenFailure(code: string): boolean {
   return tokenCodes.has(code);
 }
 
+/** The whole app is shut out until a migration or a limit ends, or an admin acts. Source: docs.slack.dev/reference/methods/chat.update */
+const workspaceCodes = new Set([
+  "accesslimited",
+  "ekm_access_denied",
+  "external_channel_migrating",
+  "message_limit_exceeded",
+  "not_allowed_token_type",
+  "org_login_required",
+  "team_access_not_granted",
+  "two_factor_setup_required",
+]);
+
+/** Whether the failure says nothing against this one call: it will work once Slack, the network or the token does. */
+export function isOutage(failure: Failure): boolean {
+  return failure.kind !== "refused" || isTokenFailure(failure.code) || workspaceCodes.has(failure.code);
+}
+
 /** For the operator's log: one word, no content. */
 export function failureText(failure: Failure): string {
   if (failure.kind === "refused") return failure.code;

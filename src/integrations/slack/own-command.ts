@@ -24,7 +24,9 @@ export function inOwnWords(surface: Surface, command: string): Surface {
     openVote: async (origin, choice, value, card) => {
       const form = await surface.openVote(origin, choice, value, card);
       const start = startFor(origin);
-      return isRefusal(form) ? refusalAs(form, start) : { ...form, body: messageAs(form.body, start) };
+      if (isRefusal(form)) return refusalAs(form, start);
+      // A diff is shown as it is, also where it holds "/ops ".
+      return { ...form, body: { ...messageAs(form.body, start), attachments: form.body.attachments } };
     },
     vote: async (input) => replyAs(await surface.vote(input), startFor(input.origin)),
     press: async (origin, action, value, card) =>

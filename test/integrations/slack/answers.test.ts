@@ -7,7 +7,7 @@ import type { Message } from "../../../demo/slack/records.ts";
 import { message } from "../../../src/core/message.ts";
 import type { Reply } from "../../../src/core/ports/surface.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { inParts } from "../../../src/integrations/slack/receive/follow-files.ts";
+import { inParts } from "../../../src/integrations/slack/render/file-as-text.ts";
 import { ANA, fakeSurface, type SlackBench, slackBench } from "../../support/slack-bench.ts";
 
 const BOT = "<@U0CSIGN01>";

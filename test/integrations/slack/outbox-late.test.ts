@@ -6,7 +6,7 @@ import { message } from "../../../src/core/message.ts";
 import type { OutboxReads } from "../../../src/core/ports/store.ts";
 import { type Reached, reachSlack } from "../../../src/integrations/slack/connect.ts";
 import { makePace } from "../../../src/integrations/slack/outbox/pace.ts";
-import { makeSender } from "../../../src/integrations/slack/outbox/run.ts";
+import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
 import { recordingLog, settingsFor } from "../../support/slack-bench.ts";
 

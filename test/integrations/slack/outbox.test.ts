@@ -7,7 +7,8 @@ import { type Message, message } from "../../../src/core/message.ts";
 import type { OutboxMessage } from "../../../src/core/outbox.ts";
 import type { Clock } from "../../../src/core/ports/clock.ts";
 import { type Reached, reachSlack } from "../../../src/integrations/slack/connect.ts";
-import { makeSender, type SendingOffice, startOutbox } from "../../../src/integrations/slack/outbox/run.ts";
+import { startOutbox } from "../../../src/integrations/slack/outbox/run.ts";
+import { makeSender, type SendingOffice } from "../../../src/integrations/slack/outbox/sender.ts";
 import type { PeopleFirst } from "../../../src/integrations/slack/people-first.ts";
 import { type MemoryOutbox, memoryOutbox } from "../../support/memory-outbox.ts";
 import { ANA, realClock, recordingLog, settingsFor } from "../../support/slack-bench.ts";
@@ -255,6 +256,88 @@ describe("outbox", () => {
       assert.match(store.dropped.get(old) ?? "", /^is_archived: /);
       assert.deepEqual(texts(slack), ["fine"]);
     }));
+
+  it("a final code drops the row at the first try, and is reported", () =>
+    onBench(async ({ slack, store, put, round, pass }) => {
+      put("first", { key: "card", living: true });
+      await round();
+      slack.setChannel("C0APPROVE", { archived: true });
+      put("second", { key: "card", living: true });
+      await round();
+      for (const error of ["restricted_action_thread_locked", "cannot_reply_to_message", "posting_to_channel_denied"]) {
+        slack.failNext("chat.postMessage", { error });
+        put("reply", { to: { channelId: "C0PAYMENT", thread: null } });
+        pass(1_000);
+        await round();
+        assert.match(store.reported.at(-1) ?? "", new RegExp(`^reply: ${error}: `));
+      }
+      assert.match(store.reported[0] ?? "", /^card: is_inactive: /);
+      assert.deepEqual(store.waiting(), []);
+    }));
+
+  it("Guarantee (slack): A message that Slack refuses with an unknown code is given up, and an outage loses none", () =>
+    onBench(async ({ slack, store, put, round, pass }) => {
+      const minutes = async (count: number) => {
+        for (let minute = 0; minute < count; minute += 1) {
+          await round();
+          pass(61_000);
+        }
+      };
+      slack.failNext("chat.postMessage", { error: "not_invented_yet" }, 100);
+      put("odd");
+      await minutes(12);
+      assert.equal(count(slack, "chat.postMessage"), 9);
+      assert.deepEqual(store.reported, ["odd: not_invented_yet: Slack refused it 9 times"]);
+      slack.clearFaults();
+
+      const outages = [{ status: 503 }, { retryAfter: 1 }, { error: "invalid_auth" }, { error: "accesslimited" }];
+      for (const fault of outages) slack.failNext("chat.postMessage", fault, 10);
+      slack.failNext("chat.postMessage", { error: "not_invented_yet" });
+      put("kept");
+      await minutes(43);
+      assert.deepEqual(texts(slack), ["kept"]);
+    }));
+
+  it("a reply waits out an outage of hours for its thread, and goes to the channel if the first message was dropped", () =>
+    onBench(async ({ slack, store, put, round, pass }) => {
+      slack.failNext("chat.postMessage", { status: 503 });
+      const root = put("root");
+      await round();
+      put("reply", { to: { channelId: "C0APPROVE", thread: { key: "root" } } });
+      await store.markLater({ id: root, key: "root", living: false }, { dueAt: Number.MAX_SAFE_INTEGER });
+      pass(7_200_000);
+      await round();
+      assert.deepEqual([texts(slack), store.waiting().length], [[], 2]);
+      await store.markDropped(root, "invalid_blocks");
+      pass(3_000);
+      await round();
+      assert.deepEqual(texts(slack), ["reply"]);
+    }));
+
+  it("a message that can't be rendered is dropped and reported", () =>
+    onBench(async ({ store, put, round }) => {
+      const buttons = [{ action: "run-command", label: "Run", value: "x".repeat(2_001) }] as const;
+      put("broken", { message: message("broken", [{ kind: "buttons", buttons }]) });
+      await round();
+      assert.match(store.reported.join(), /^broken: over Slack's limits: button value/);
+    }));
+
+  for (const [method, fault, rounds] of [
+    ["files.getUploadURLExternal", { error: "storage_limit_reached" }, 1],
+    ["files.completeUploadExternal", { error: "not_invented_yet" }, 1],
+    ["upload", { status: 403 }, 8],
+  ] as const)
+    it(`a file is reported, and its message counts as sent, when ${method} answers ${JSON.stringify(fault)}`, () =>
+      onBench(async ({ slack, store, put, round, pass }) => {
+        slack.failNext(method, fault, 100);
+        put("log", { message: message("log", say("log").parts, [{ name: "app.log", title: "Log", text: "a line" }]) });
+        for (let turn = 0; turn < rounds; turn += 1) {
+          assert.deepEqual(store.reported, []);
+          await round();
+          pass(61_000);
+        }
+        assert.deepEqual([texts(slack), store.reported, store.waiting()], [["log"], ["app.log"], []]);
+      }));
 
   it("a public channel that the bot is not in is joined", () =>
     onBench(async ({ slack, reached, put, round, pass }) => {

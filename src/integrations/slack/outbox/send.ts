@@ -2,11 +2,10 @@
 
 import { textAt } from "../../../core/json.ts";
 import type { Message } from "../../../core/message.ts";
-import type { SentMessage } from "../../../core/outbox.ts";
+import type { OutboxListener, SentMessage } from "../../../core/outbox.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { Reached } from "../connect.ts";
 import { failureOf } from "../failure.ts";
-import { shareFile, uploadOf } from "../files.ts";
 import { passMessage } from "../gate.ts";
 import { messageAs, startOfCommands } from "../own-command.ts";
 import { sayArguments } from "../post.ts";
@@ -15,8 +14,9 @@ import { type Fitted, fit, messageRoom, privateRoom } from "../render/fit.ts";
 import type { Sending } from "./batch.ts";
 import { findPosted, type Spot } from "./find-posted.ts";
 import { metadataOf } from "./metadata.ts";
+import { shareMissing } from "./share-files.ts";
 
-export interface SendContext {
+export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
   readonly reached: Reached;
   /** Where a message of that key stands. */
   readonly sent: OutboxReads["sent"];
@@ -47,7 +47,8 @@ export async function send(
     (await post(context, sending, fitted, spot));
   // On a phone nobody opens a thread for the plot.
   const isPlot = !row.living && fitted.attachments.length === 1 && fitted.attachments[0]?.picture !== undefined;
-  await shareMissing(context, fitted, { channelId, threadTs: how.threadTs ?? (isPlot ? null : ts), after: ts });
+  const place = { channelId, threadTs: how.threadTs ?? (isPlot ? null : ts), after: ts };
+  await shareMissing(context, row, { files: fitted.attachments, place });
   return { key: row.key, channelId, ts, sentAt: before?.sentAt ?? context.reached.clock.now() };
 }
 
@@ -63,10 +64,14 @@ async function channelOf({ reached }: SendContext, channelId: string): Promise<s
 }
 
 function fitted4(message: Message, toAll: boolean): Fitted {
-  const fitted = fit(passMessage(message), toAll ? messageRoom : privateRoom);
-  const wrong = checkBlocks(fitted.blocks, "message");
-  if (wrong.length > 0) throw new MessageOverLimit(wrong.join("; "));
-  return fitted;
+  try {
+    const fitted = fit(passMessage(message), toAll ? messageRoom : privateRoom);
+    const wrong = checkBlocks(fitted.blocks, "message");
+    if (wrong.length > 0) throw new Error(wrong.join("; "));
+    return fitted;
+  } catch (error) {
+    throw new MessageOverLimit(error instanceof Error ? error.message : "it can't be rendered", { cause: error });
+  }
 }
 
 /** A fault of ours: such a row is dropped with the reason, since sending it again cannot help. */
@@ -137,7 +142,8 @@ async function sendEphemeral(
   });
   if (fitted.attachments.length > 0) {
     const opened = await clients.lookup.call("conversations.open", { users: row.to.ephemeralTo });
-    await shareMissing(context, fitted, { channelId: textAt(opened, "channel", "id"), threadTs: null });
+    const place = { channelId: textAt(opened, "channel", "id"), threadTs: null };
+    await shareMissing(context, row, { files: fitted.attachments, place });
   }
   return { key: row.key, channelId: row.to.channelId, ts: textAt(sent, "message_ts"), sentAt: clock.now() };
 }
@@ -155,39 +161,4 @@ async function takeUp(
   const found = await findPosted({ api: clients.lookup, home }, spot, { since: row.createdAt, mark });
   if (found === null || found.row === row.id) return found?.ts ?? null;
   return update(context, sending, fitted, { channelId: spot.channelId, ts: found.ts });
-}
-
-/** `after`: the message that the files belong to. */
-type FilesAt = Spot & { readonly after?: string };
-
-/** Shares the files that are not in the thread yet: titles hold the digest, so a repeated try shares nothing twice. */
-async function shareMissing(context: SendContext, fitted: Fitted, place: FilesAt): Promise<void> {
-  if (fitted.attachments.length === 0) return;
-  const { clients, settings, log } = context.reached;
-  const there = await filesIn(context, place);
-  for (const file of fitted.attachments) {
-    if (!there.has(file.name))
-      await shareFile(clients.outbox, await uploadOf({ draw: settings.draw, log }, file), place);
-  }
-}
-
-async function filesIn(context: SendContext, place: FilesAt): Promise<ReadonlySet<string>> {
-  if (place.threadTs === null && place.after === undefined) return new Set();
-  const { lookup } = context.reached.clients;
-  const replies =
-    place.threadTs === null
-      ? await lookup.call("conversations.history", { channel: place.channelId, oldest: place.after, limit: 200 })
-      : await lookup.call("conversations.replies", {
-          channel: place.channelId,
-          ts: place.threadTs,
-          limit: 200,
-        });
-  const messages = Array.isArray(replies.messages) ? replies.messages : [];
-  return new Set(
-    messages
-      .flatMap((message) =>
-        typeof message === "object" && message !== null && "files" in message ? message.files : [],
-      )
-      .map((file) => textAt(file, "name")),
-  );
 }

@@ -2,13 +2,15 @@
 import type { Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { directChannelOf } from "../post.ts";
-import { answerView, voteView } from "../render/views.ts";
+import { answerView } from "../render/views.ts";
+import { previousPage, voteView } from "../render/vote-view.ts";
 import { within } from "../within.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
 import { handleHome } from "./home-tab.ts";
 import { askInTime } from "./in-time.ts";
 import type { Incoming } from "./incoming.ts";
 import type { Talk } from "./talk.ts";
+import { turnBack } from "./turn-page.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
 
@@ -18,6 +20,7 @@ const openMs = 2_500;
 export async function handleButton(talk: Talk, press: ButtonPress): Promise<void> {
   if (press.action === "open-approve") return openVote(talk, press, "approve");
   if (press.action === "open-deny") return openVote(talk, press, "deny");
+  if (press.action === previousPage) return turnBack(talk, press);
   const onHome = press.card.ts === "";
   const origin: Origin = onHome
     ? { ...press.origin, channelId: await directChannelOf(talk, press.origin.account.userId) }
@@ -53,6 +56,7 @@ async function openVote(talk: Talk, press: ButtonPress, choice: "approve" | "den
     token: form.token,
     channelId: origin.channelId,
     threadTs: origin.threadTs,
+    ...(form.showsFiles === true ? { page: 0, cardTs: card.ts } : {}),
   });
   if (!(await openView(talk, view, trigger)))
     await answer(talk, { kind: "refusal", refusal: tooLate }, origin, { ...trigger, triggerId: "" });

@@ -113,7 +113,9 @@ function decodeButton(body: Json, home: Home, trigger: Trigger): Incoming {
     surface: "button",
     deliveryKey: key,
   } as const;
-  return { kind: "button", origin, action, value, card: { channelId, ts }, trigger };
+  const view = { id: textAt(body, "view", "id"), metadata: textAt(body, "view", "private_metadata") };
+  const inModal = textAt(body, "view", "type") === "modal" ? { view } : {};
+  return { kind: "button", origin, action, value, card: { channelId, ts }, trigger, ...inModal };
 }
 
 function decodeSubmission(body: Json, userId: string, trigger: Trigger): Incoming {

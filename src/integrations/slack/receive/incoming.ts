@@ -63,6 +63,8 @@ export type Incoming =
       readonly action: string;
       readonly value: string;
       readonly card: CardOrigin;
+      /** Of a button in a modal. */
+      readonly view?: { readonly id: string; readonly metadata: string };
       readonly trigger: Trigger;
     }
   | {

@@ -3,11 +3,8 @@ import type { ModalView } from "@slack/types";
 import { message } from "../../../core/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { failureOf, failureText } from "../failure.ts";
 import { authorsOf, readFile } from "../files.ts";
 import { pass } from "../gate.ts";
-import { insist } from "../insist.ts";
-import { patienceOf } from "../post.ts";
 import { shorten } from "../render/controls.ts";
 import { formMemo, readFormMemo, readVoteMemo } from "../render/memo.ts";
 import { answerView, blockIds, callbacks, formView, refusalView } from "../render/views.ts";
@@ -18,6 +15,8 @@ import { type FormInput, formInput } from "./form-input.ts";
 import { inTime, tooMuch } from "./in-time.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
 import type { Ack, Desk, Talk } from "./talk.ts";
+import { turnForward } from "./turn-page.ts";
+import { ackMs, inProgressView, show } from "./update-view.ts";
 
 type Submission = Extract<Incoming, { kind: "submission" }>;
 
@@ -30,9 +29,6 @@ interface Outcome {
   /** The manifest that came with it, for a form that asks on about the same one. */
   readonly manifest?: { readonly text: string | null; readonly file: FileRef | null };
 }
-
-/** Well within Slack's three seconds: where the answer takes longer, the person sees at once that it was taken in. */
-const ackMs = 700;
 
 /** Resolves with the acknowledgement. All of it is one work: what is refused because too much is asked has not begun. */
 export async function handleSubmission({ talk, works }: Desk, incoming: Submission, ack: Ack): Promise<void> {
@@ -48,6 +44,7 @@ export async function handleSubmission({ talk, works }: Desk, incoming: Submissi
 }
 
 async function submit(talk: Talk, incoming: Submission, ack: Ack): Promise<void> {
+  if (incoming.callbackId === callbacks.votePage) return turnForward(talk, incoming, ack);
   const begun = begin(talk, incoming);
   if (begun === null) return ack();
   if ("errors" in begun) return ack({ response_action: "errors", errors: begun.errors });
@@ -62,7 +59,7 @@ async function submit(talk: Talk, incoming: Submission, ack: Ack): Promise<void>
     if (!isShown) await answer(talk, early, origin, incoming.trigger);
     return;
   }
-  await ack({ response_action: "update", view: answerView("In progress", underWay) });
+  await ack({ response_action: "update", view: inProgressView() });
   const late = await inTime(talk, reply);
   const view = viewFor(late, titleOf(incoming), next);
   const isShown = await show(talk, incoming.viewId, view ?? answerView("Taken", taken));
@@ -190,23 +187,4 @@ function originOf(
 
 const errorText = (refusal: Refusal): string => shorten(pass(`${refusal.message} ${refusal.hint}`.trim()), 1_000);
 
-const underWay = message("In progress", [
-  { kind: "text", icon: "wait", text: ["This takes a little longer. The answer will appear here."] },
-]);
 const taken = message("Taken", [{ kind: "text", icon: "ok", text: ["Done. The answer is in the channel."] }]);
-
-/** After this the answer goes another way. */
-const showMs = 10_000;
-
-/** True when Slack took it; the same view twice is one view. */
-async function show(talk: Talk, viewId: string, view: ModalView): Promise<boolean> {
-  try {
-    await insist(patienceOf(talk, showMs, "views.update"), () =>
-      talk.clients.urgent.call("views.update", { view_id: viewId, view }),
-    );
-    return true;
-  } catch (error) {
-    talk.log.warn("a form could not be updated", { why: failureText(failureOf(error)) });
-    return false;
-  }
-}

@@ -14,6 +14,9 @@ export interface VoteMemo {
   readonly token: string;
   readonly channelId: string;
   readonly threadTs: string | null;
+  /** Of a form in pages: which one is shown, from 0, and the card that it was opened from. */
+  readonly page?: number;
+  readonly cardTs?: string;
 }
 
 export interface FormMemo {
@@ -55,7 +58,9 @@ export function readVoteMemo(text: string): VoteMemo | null {
   const version = numberAt(json, -1, "version");
   if (textAt(json, "kind") !== "vote" || request === null || version < 0) return null;
   if (choice !== "approve" && choice !== "deny") return null;
-  return { kind: "vote", request, version, choice, token: textAt(json, "token"), ...placeOf(json) };
+  const cardTs = textAt(json, "cardTs");
+  const paging = cardTs === "" ? {} : { cardTs, page: numberAt(json, 0, "page") };
+  return { kind: "vote", request, version, choice, token: textAt(json, "token"), ...placeOf(json), ...paging };
 }
 
 export function readFormMemo(text: string): FormMemo | null {

@@ -5,7 +5,7 @@ import { plainText } from "../../../core/plain-text.ts";
 import { tableText } from "./table.ts";
 
 /** Where the reader finds the file. */
-export type MovedTo = "thread" | "direct" | "request";
+export type MovedTo = "thread" | "direct" | "request" | "form";
 
 export interface Move {
   /** 0: the part stays whole. 1: its beginning stays. 2: only the line that names the file stays. */
@@ -56,6 +56,7 @@ const where: Readonly<Record<MovedTo, string>> = {
   thread: "in this thread",
   direct: "in your direct messages",
   request: "in the request's thread",
+  form: "further on in this form",
 };
 
 const keptLines = 15;

@@ -1,18 +1,24 @@
-// Modals and the App Home: votes, forms, answers and refusals; what does not fit is said, never cut.
+// Modals and the App Home: forms, answers and refusals; what does not fit is said, never cut.
 import type { ContextBlock, HomeView, InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { Message } from "../../../core/message.ts";
-import type { Form, FormField, VoteForm } from "../../../core/ports/surface.ts";
+import type { Form, FormField } from "../../../core/ports/surface.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import { pass, passMessage } from "../gate.ts";
+import { passMessage } from "../gate.ts";
 import { shorten } from "./controls.ts";
 import { fit, type Room } from "./fit.ts";
 import { limits } from "./limits.ts";
-import type { FormMemo, VoteMemo } from "./memo.ts";
+import type { FormMemo } from "./memo.ts";
 import { writeMemo } from "./memo.ts";
 import { refusalMessage } from "./refusal.ts";
 import { visibleLine } from "./visible.ts";
 
-export const callbacks = { vote: "cs-vote", form: "cs-form", newRequest: "cs-new", answer: "cs-answer" } as const;
+export const callbacks = {
+  vote: "cs-vote",
+  votePage: "cs-vote-page",
+  form: "cs-form",
+  newRequest: "cs-new",
+  answer: "cs-answer",
+} as const;
 export const blockIds = {
   reason: "reason",
   command: "command",
@@ -21,42 +27,17 @@ export const blockIds = {
 } as const;
 
 /** Room for a body above the fields; Slack's limit for blocks of a view is far above what people read. */
-const viewRoom: Room = { place: "modal", files: "request", blocks: limits.blocksPerView - 30, bytes: 60_000 };
+export const viewRoom: Room = { place: "modal", files: "request", blocks: limits.blocksPerView - 30, bytes: 60_000 };
 
 /** Longer text is hard to edit in a field of one line. */
 const oneLineChars = 80;
 
-const plain = (text: string, max: number) => ({
+export const plain = (text: string, max: number) => ({
   type: "plain_text" as const,
   text: shorten(visibleLine(text), max) || " ",
   emoji: false,
 });
 const body = (message: Message): KnownBlock[] => [...fit(passMessage(message), viewRoom).blocks];
-
-/** What is voted on, from the record, and the field for the reason; submitting it is the vote. */
-export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
-  const approving = form.choice === "approve";
-  const shown = fit(passMessage(form.body), viewRoom);
-  const reason: InputBlock = {
-    type: "input",
-    block_id: blockIds.reason,
-    optional: form.reason === "optional",
-    label: plain("Reason", limits.inputLabel),
-    ...(form.reasonHint === "" ? {} : { hint: plain(pass(form.reasonHint), limits.inputLabel) }),
-    element: { type: "plain_text_input", action_id: "text", multiline: true, max_length: limits.inputChars },
-  };
-  // A body that could not be shown whole is not approved: without a submit button there is no vote.
-  const canVote = !approving || shown.whole;
-  return {
-    type: "modal",
-    callback_id: callbacks.vote,
-    private_metadata: writeMemo(memo),
-    title: plain(`${approving ? "Approve" : "Deny"} ${form.request}`, limits.viewTitle),
-    close: plain("Close", limits.viewButton),
-    ...(canVote ? { submit: plain(approving ? "Approve" : "Deny", limits.viewButton) } : {}),
-    blocks: [...shown.blocks, ...(canVote ? [reason] : [])],
-  };
-}
 
 /** A verb's form. A manifest may be typed or added as a file, since Slack's text fields end at 3,000 characters. */
 export function formView(form: Form, memo: FormMemo): ModalView {

@@ -4,7 +4,7 @@ import { type Json, type JsonObject, listAt, textAt } from "../../../core/json.t
 import type { Clock } from "../../../core/ports/clock.ts";
 import { TryLater } from "../../../core/ports/rooms.ts";
 import type { Api } from "../clients.ts";
-import { failureOf, isTokenFailure } from "../failure.ts";
+import { failureOf, isOutage, isTokenFailure } from "../failure.ts";
 import type { Method } from "../scopes.ts";
 import { Rejected } from "./rejected.ts";
 
@@ -43,6 +43,7 @@ export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
     }
     if (isTokenFailure(failure.code))
       return new TryLater(`Slack rejected the bot's token (${failure.code})`, badTokenMs);
+    if (isOutage(failure)) return new TryLater(`Slack shuts the bot out (${failure.code})`, badTokenMs);
     if (failure.code === "canvas_editing_locked")
       return new TryLater("The canvas is locked by another edit", noAnswerMs);
     const needed = error instanceof WebAPIPlatformError && "needed" in error.data ? String(error.data.needed) : "";

@@ -55,6 +55,12 @@ export async function members(calls: Calls, channel: string): Promise<readonly s
   return all.filter((id) => typeof id === "string").filter((id) => id !== calls.botUserId);
 }
 
+export async function state(calls: Calls, channel: string): Promise<"open" | "archived" | "gone"> {
+  const info = await calls.unless(["channel_not_found"], "conversations.info", { channel });
+  if (info === null) return "gone";
+  return at(info, "channel", "is_archived") === true ? "archived" : "open";
+}
+
 export async function archive(calls: Calls, channel: string): Promise<null> {
   calls.checkPause("conversations.archive");
   // Archiving ends the bot's membership, so a second call may be answered with not_in_channel.

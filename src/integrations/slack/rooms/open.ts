@@ -5,7 +5,7 @@ import type { Reached } from "../connect.ts";
 import { chatMessage } from "../receive/chat-message.ts";
 import { type Calls, makeCalls } from "./calls.ts";
 import { readCanvas, writeCanvas } from "./canvas.ts";
-import { archive, create, invite, members } from "./channel.ts";
+import { archive, create, invite, members, state } from "./channel.ts";
 import { bookmark, pin, setTopic } from "./header.ts";
 import { orRefusal } from "./rejected.ts";
 
@@ -20,6 +20,7 @@ export function slackRooms({ clients, clock, home }: Reached): Rooms {
     pin: (...of) => orRefusal("pin the message", pin(calls, ...of)),
     bookmark: (...of) => orRefusal("add bookmarks", bookmark(calls, ...of)),
     archive: (channelId) => orRefusal("archive the channel", archive(calls, channelId)),
+    state: (channelId) => orRefusal("look up the channel", state(calls, channelId)),
     members: (channelId) => orRefusal("list the channel's members", members(calls, channelId)),
     message: (...of) => orRefusal("read the message", message(calls, ...of)),
     writeCanvas: (...of) => orRefusal("write the canvas", writeCanvas(calls, ...of)),

@@ -1,0 +1,103 @@
+// Sends a dropped message another way: to its incident's new channel, or directly to the people it concerns.
+import type { Incident } from "../../core/incident.ts";
+import { isOngoing } from "../../core/incident.ts";
+import { code, type Message, message, type Part, type Text } from "../../core/message.ts";
+import type { OutboxRow } from "../../core/outbox.ts";
+import { TryLater } from "../../core/ports/rooms.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import { approvingUsers, type Request } from "../../core/request.ts";
+import { channelOf } from "../../incidents/step.ts";
+import type { Deps } from "../deps.ts";
+import { isFirst } from "../once.ts";
+import { requestOfCard } from "../request/messages.ts";
+
+export interface Dropped {
+  readonly row: OutboxRow;
+  readonly reason: string;
+  /** In whose channel it was to be posted. */
+  readonly incident: Incident | null;
+}
+
+const isDirect = (channelId: string): boolean => /^[UWD]/.test(channelId);
+
+/** Copies keep the row's request, so the outbox's guard hides a private one from outsiders. Throws `TryLater`. */
+export async function forward(deps: Deps, tx: Tx, dropped: Dropped): Promise<void> {
+  const { row, incident } = dropped;
+  const { key, living, to, request, lane } = row;
+  // The audit log has the former. The latter is for that person's eyes alone.
+  if (lane === "audit" || isDirect(to.channelId)) return;
+  // An incident posts these in each new channel by itself, and `incident show` has them.
+  if (/^(?:summary|checklist):/.test(key)) return;
+  const room = newRoomOf(dropped);
+  if (room !== null && incident?.isPrivate === true && requestOfCard(key) !== null) return;
+  if (!(await isFirst(tx, `undelivered:${row.id}:${row.createdAt}`, deps.clock))) return;
+  const copy = (channelId: string, name: string, said: Message) =>
+    tx.outbox.put({
+      key: `${name}:${channelId}:${key}`,
+      living,
+      to: { channelId, thread: null },
+      message: said,
+      request,
+      lane,
+    });
+  if (room !== null) return copy(room, "moved", withoutCardButtons(row.message));
+  const stored = request === null ? null : await tx.requests.get(request);
+  for (const userId of new Set(recipientsOf(dropped, stored)))
+    await copy(userId, "undelivered", withReason(dropped, stored));
+}
+
+/** null where the incident has not moved on from the row's channel. */
+function newRoomOf({ row, incident }: Dropped): string | null {
+  if (incident === null || !isOngoing(incident) || row.to.ephemeralTo !== undefined) return null;
+  if (!incident.formerChannels.includes(row.to.channelId)) return null;
+  const room = channelOf(incident);
+  if (room === null) throw new TryLater("the incident's new channel is not there yet", 0);
+  return room;
+}
+
+function recipientsOf({ row, incident }: Dropped, request: Request | null): readonly string[] {
+  if (row.to.ephemeralTo !== undefined) return [row.to.ephemeralTo];
+  if (request !== null) {
+    const all = [request.requester.userId, ...(row.notifyApprovers === true ? approvingUsers(request) : [])];
+    // An account has no direct messages.
+    return all.filter(isDirect);
+  }
+  if (incident === null) return [];
+  const { roles, people } = incident;
+  return [roles.lead?.userId ?? "", ...people].filter((userId) => people.includes(userId)).slice(0, 1);
+}
+
+function withReason({ row, reason, incident }: Dropped, request: Request | null): Message {
+  const isUnposted = request?.state === "planned" && requestOfCard(row.key) !== null;
+  const hint: Text = isUnposted
+    ? [" Nobody can approve it. Request it again once that is fixed, after ", code(`/ops cancel ${request.id}`)]
+    : [];
+  const place = { kind: "channel", channelId: row.to.channelId } as const;
+  const why: Part = {
+    kind: "text",
+    icon: "warn",
+    text: ["The bot could not post this in ", place, ` (${reason}).`, ...hint],
+  };
+  // Only Slack says who is in a private incident, and the bot may have missed that this person left.
+  if (incident?.isPrivate === true && request === null)
+    return message(`A message of ${incident.id} was not posted`, [why]);
+  // Nothing else of a message that Slack found malformed or too long would arrive here either.
+  if (/^(?:over Slack's limits|invalid_blocks|msg_)/.test(reason))
+    return {
+      summary: row.message.summary,
+      parts: [why, { kind: "text", text: [row.message.summary] }],
+      attachments: [],
+    };
+  const said = withoutCardButtons(row.message);
+  return { ...said, parts: [why, ...said.parts], attachments: row.living ? [] : said.attachments };
+}
+
+/** Votes count on the card itself only. */
+function withoutCardButtons(said: Message): Message {
+  const parts = said.parts.flatMap((part): Part[] => {
+    if (part.kind !== "buttons") return [part];
+    const buttons = part.buttons.filter(({ action }) => action === "run-command" || action === "show-request");
+    return buttons.length === 0 ? [] : [{ ...part, buttons }];
+  });
+  return { ...said, parts };
+}

@@ -1,0 +1,34 @@
+// Tells the bot's admins that Slack refuses messages somewhere. The notice names the place and the reason, never the content.
+import { person, type Span } from "../../core/message.ts";
+import type { OutboxRow } from "../../core/outbox.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { notice } from "../../incidents/words.ts";
+import type { Deps } from "../deps.ts";
+import { postTo } from "../incident-record/store-step.ts";
+
+/** One notice for each place in this time. That also ends the round where every channel of the admins refuses. */
+const quietMs = 3_600_000;
+
+export async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
+  const { channelId } = row.to;
+  const channels = await adminChannels(deps);
+  const to = channels[(channels.indexOf(channelId) + 1) % channels.length];
+  if (to === undefined || to === channelId) return;
+  const place: Span = /^[UW]/.test(channelId) ? person(channelId) : { kind: "channel", channelId };
+  const said = notice("warn", [
+    "The bot could not post a message to ",
+    place,
+    ` (${reason}). For the next hour, further ones are only logged and counted.`,
+  ]);
+  await deps.store.transact(async (tx) => {
+    if (await tx.seen.mark(`dropped:${channelId}`, deps.clock.now() + quietMs))
+      await tx.outbox.put(postTo(to, `dropped:${row.id}`, said));
+  });
+}
+
+/** The first hears of every other place. Of each of these, the next one hears. */
+async function adminChannels({ config, channels, channelId }: Deps): Promise<readonly string[]> {
+  const { notifyChannel } = config.operations;
+  const own = notifyChannel === null ? null : await channelId(notifyChannel).catch(() => null);
+  return [...new Set([...(own === null || isRefusal(own) ? [] : [own]), channels.audit, channels.approvals])];
+}

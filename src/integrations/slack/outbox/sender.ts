@@ -1,0 +1,181 @@
+// Sends outbox rows in order and at Slack's pace. It retries during an outage, and reports each row that it drops.
+import type { OutboxListener, OutboxRow } from "../../../core/outbox.ts";
+import type { OutboxReads } from "../../../core/ports/store.ts";
+import type { Reached } from "../connect.ts";
+import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
+import { within } from "../within.ts";
+import { afterFailure, backoff } from "./after-failure.ts";
+import type { Sending } from "./batch.ts";
+import { type Known, knownBy } from "./known.ts";
+import { makePace, type Pace, type PaceKey } from "./pace.ts";
+import { MessageOverLimit, send } from "./send.ts";
+import { Traffic } from "./traffic.ts";
+
+/** As many as are gathered into one message, and some more. */
+const rowsOfChannel = 40;
+const sendMs = 15_000;
+/** A call that was begun within `sendMs` has ended by then. What a killed replica had in hand waits for so long; alone, it does not. */
+const claimMs = 25_000;
+
+/**
+ * A request that nobody answered may still arrive, and an update has no precondition: what an older one says would stand there for
+ * ever. The kernel goes on sending for a closed connection for about a hundred seconds (tcp_orphan_retries).
+ */
+const settleMs = 120_000;
+/** After a message that Slack cannot make sense of, the others of its channel have their turn all the same. */
+const longestHoldMs = 2_000;
+
+/** A reply waits this long for a first message of which nothing is known. */
+const threadPatienceMs = 3_600_000;
+
+/** Whether this process is the one that sends. */
+export interface SendingOffice {
+  /** Since when without a gap; null while another process may be sending. */
+  heldSince(): number | null;
+}
+
+export type OutboxStore = OutboxReads & OutboxListener;
+
+export interface Sender {
+  /** Begins what may be sent now, one thing for each line in which nothing is under way; true of each that was sent. */
+  begin(): Promise<readonly Promise<boolean>[]>;
+  /** Begins, and waits for all of it; how many were sent. */
+  round(): Promise<number>;
+}
+
+export function makeSender(
+  reached: Reached,
+  store: OutboxStore,
+  office: SendingOffice,
+  pace: Pace = makePace(),
+): Sender {
+  const { clock } = reached;
+  const uncertain = new Set<string>();
+  const refusals = new Map<string, number>();
+  const known = knownBy((key) => store.sent(key));
+  const context = { reached, sent: known.sent, fileRefused: store.fileRefused };
+  let knownSince: number | null = null;
+  const traffic = new Traffic();
+
+  async function one(sending: Sending): Promise<boolean> {
+    const { row } = sending;
+    const threadTs = await threadOf({ known, store }, row, clock.now());
+    if (threadTs === undefined) {
+      await store.markLater(row, { dueAt: clock.now() + 2_000 });
+      return false;
+    }
+    const key = await paceKey(known, row);
+    const waits = pace.take(key, clock.now());
+    if (waits > 0) {
+      traffic.rest(row.to.channelId, clock.now() + waits);
+      return false;
+    }
+    // Rows from before the office was taken may have been posted by whoever had it, whatever their count of attempts says.
+    const since = office.heldSince();
+    const claim = since === null ? "refused" : await store.claim([row.id, ...sending.alsoSent], clock.now() + claimMs);
+    if (since === null || claim === "refused") {
+      pace.giveBack(key);
+      return false;
+    }
+    const mayStillArrive = uncertain.has(nameOf(row)) || row.createdAt < since || claim === "taken-over";
+    const mayHaveArrived = mayStillArrive || row.attempts > 0 || row.doubtUntil > 0;
+    try {
+      const goesUntil = clock.now() + sendMs;
+      const work = send(context, sending, { threadTs, mayHaveArrived, goesUntil });
+      const sent = await within(clock, sendMs, work, () => null);
+      if (sent === null) throw new Error("sending took too long");
+      const again = row.living ? Math.max(row.doubtUntil, mayStillArrive ? clock.now() + settleMs : 0) : 0;
+      const stands = again <= clock.now() ? {} : { again: { row: row.id, at: again } };
+      const isNew = (await known.sent(row.key))?.ts !== sent.ts;
+      await store.markSent([...sending.alsoSent, row.id], sent, { living: row.living, isNew, ...stands });
+      known.learn(sent);
+      forget(row);
+      return true;
+    } catch (error) {
+      await failed(sending, error, key);
+      return false;
+    }
+  }
+
+  async function failed(sending: Sending, error: unknown, key: PaceKey): Promise<void> {
+    const { row } = sending;
+    if (error instanceof MessageOverLimit) return drop(sending, `over Slack's limits: ${error.message}`);
+    const failure = failureOf(error);
+    const count = (refusals.get(nameOf(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
+    if (count > 0) refusals.set(nameOf(row), count);
+    const next = await afterFailure(reached, row, { failure, refusals: count });
+    if (next.kind === "drop") return drop(sending, next.reason);
+    const now = clock.now();
+    const isUnknown = failure.kind === "unknown";
+    if (isUnknown) uncertain.add(nameOf(row));
+    // What comes after it in the channel waits too: order is kept, unless it is this message alone that does not go.
+    const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, longestHoldMs));
+    pace.hold(key, until);
+    traffic.rest(row.to.channelId, until);
+    reached.log.warn("message not sent yet: retrying", {
+      row: row.id,
+      channel: row.to.channelId,
+      why: failureText(failure),
+    });
+    const doubt = isUnknown && row.living ? { doubtUntil: now + settleMs } : {};
+    await store.markLater(row, { dueAt: now + next.inMs, ...doubt });
+  }
+
+  async function drop({ row, alsoSent }: Sending, reason: string): Promise<void> {
+    if ((await store.undelivered(row, reason)) === "retry")
+      return store.markLater(row, { dueAt: clock.now() + backoff(row.attempts) });
+    reached.log.error("message dropped", { row: row.id, channel: row.to.channelId, why: reason });
+    forget(row);
+    for (const id of [row.id, ...alsoSent]) await store.markDropped(id, reason);
+  }
+
+  function forget(row: OutboxRow): void {
+    uncertain.delete(nameOf(row));
+    refusals.delete(nameOf(row));
+  }
+
+  async function begin(): Promise<readonly Promise<boolean>[]> {
+    if (office.heldSince() !== knownSince) known.forget();
+    knownSince = office.heldSince();
+    const now = clock.now();
+    const rows = await store.due(now, rowsOfChannel, traffic.resting(now));
+    return traffic.free(rows, now, (key) => known.has(key)).map((sending) => traffic.follow(sending.row, one(sending)));
+  }
+
+  return {
+    begin,
+    round: async () => (await Promise.all(await begin())).filter(Boolean).length,
+  };
+}
+
+/** All forms of a living message are one message in Slack. */
+function nameOf({ id, key, living }: OutboxRow): string {
+  return living ? `key ${key}` : `row ${id}`;
+}
+
+/** Slack asked everybody to wait, or takes nothing from this token. */
+function isAboutAll(failure: Failure): boolean {
+  return failure.kind === "rate-limited" || (failure.kind === "refused" && isOutage(failure));
+}
+
+/** The thread's ts; undefined while its first message may still come; null outside threads, and where that message never will. */
+async function threadOf(
+  { known, store }: { readonly known: Known; readonly store: OutboxReads },
+  row: OutboxRow,
+  now: number,
+): Promise<string | null | undefined> {
+  const { thread } = row.to;
+  if (thread === null) return null;
+  if ("ts" in thread) return thread.ts;
+  const sent = await known.sent(thread.key);
+  if (sent !== null) return sent.ts;
+  const first = await store.unsent(thread.key);
+  if (first === "waiting" || (first === null && now - row.createdAt <= threadPatienceMs)) return undefined;
+  // It may have been sent between the two reads.
+  return (await known.sent(thread.key))?.ts ?? null;
+}
+
+async function paceKey(known: Known, row: OutboxRow): Promise<PaceKey> {
+  if (row.living && row.to.ephemeralTo === undefined && (await known.sent(row.key)) !== null) return "update";
+  return `post:${row.to.channelId}`;
+}

@@ -1,0 +1,60 @@
+// Shares the files of an outbox message. A file that Slack refuses is reported, and does not hold up its message.
+import { listAt, textAt } from "../../../core/json.ts";
+import type { Attachment } from "../../../core/message.ts";
+import type { OutboxListener, OutboxRow } from "../../../core/outbox.ts";
+import type { Reached } from "../connect.ts";
+import { failureOf, failureText, isOutage } from "../failure.ts";
+import { shareFile, uploadOf } from "../files.ts";
+import { fileAsText } from "../render/file-as-text.ts";
+import { within } from "../within.ts";
+import type { Spot } from "./find-posted.ts";
+
+/** `after`: the message that the files belong to. */
+type FilesAt = Spot & { readonly after?: string };
+
+/** Slack has just taken the message. If uploads alone fail this often, something blocks them, such as a proxy. */
+const maxAttempts = 7;
+/** The last attempt must end before the sending is given up, or a hanging upload would be retried for ever. */
+const lastAttemptMs = 10_000;
+
+/** Names hold a digest or a version, so a repeated try shares nothing twice. Throws during an outage. */
+export async function shareMissing(
+  { reached, fileRefused }: { readonly reached: Reached } & Pick<OutboxListener, "fileRefused">,
+  row: OutboxRow,
+  { files, place }: { readonly files: readonly Attachment[]; readonly place: FilesAt },
+): Promise<void> {
+  const { clients, settings, clock, log } = reached;
+  const isLast = row.attempts >= maxAttempts;
+  let there: Promise<ReadonlySet<string>> | undefined;
+  const share = async (file: Attachment): Promise<null> => {
+    there ??= filesIn(reached, place);
+    if (!(await there).has(file.name))
+      await shareFile(clients.outbox, await uploadOf({ draw: settings.draw, log }, file), place);
+    return null;
+  };
+  const refused = (error: unknown): string => {
+    const failure = failureOf(error);
+    if (isOutage(failure) && !(isLast && failure.kind === "unknown")) throw error;
+    return failureText(failure);
+  };
+  for (const file of files) {
+    const sharing = share(file).catch(refused);
+    const why = await (isLast ? within(clock, lastAttemptMs / files.length, sharing, () => "timeout") : sharing);
+    if (why === null) continue;
+    log.warn("slack rejected a file", { row: row.id, file: file.name, why });
+    await fileRefused(row, { name: file.name, asText: fileAsText(file, why) });
+  }
+}
+
+async function filesIn({ clients: { lookup } }: Reached, place: FilesAt): Promise<ReadonlySet<string>> {
+  if (place.threadTs === null && place.after === undefined) return new Set();
+  const replies =
+    place.threadTs === null
+      ? await lookup.call("conversations.history", { channel: place.channelId, oldest: place.after, limit: 200 })
+      : await lookup.call("conversations.replies", { channel: place.channelId, ts: place.threadTs, limit: 200 });
+  return new Set(
+    listAt(replies, "messages")
+      .flatMap((message) => listAt(message, "files"))
+      .map((file) => textAt(file, "name")),
+  );
+}

@@ -1,0 +1,45 @@
+// Turns the pages of an approval form. Each page is rendered from the record again, so a changed plan is refused.
+import type { ModalView } from "@slack/types";
+import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { readVoteMemo } from "../render/memo.ts";
+import { refusalView } from "../render/views.ts";
+import { voteView } from "../render/vote-view.ts";
+import { within } from "../within.ts";
+import { accountOf } from "./decode.ts";
+import type { Incoming } from "./incoming.ts";
+import type { Ack, Talk } from "./talk.ts";
+import { ackMs, inProgressView, show } from "./update-view.ts";
+
+export async function turnForward(
+  talk: Talk,
+  { userId, metadata, deliveryKey, viewId }: Extract<Incoming, { kind: "submission" }>,
+  ack: Ack,
+): Promise<void> {
+  const view = pageView(talk, { userId, metadata, deliveryKey }, 1);
+  const early = await within(talk.clock, ackMs, view, () => null);
+  await ack({ response_action: "update", view: early ?? inProgressView() });
+  if (early === null) await show(talk, viewId, await view);
+}
+
+export async function turnBack(talk: Talk, { origin, view }: Extract<Incoming, { kind: "button" }>): Promise<void> {
+  if (view === undefined) return;
+  const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
+  await show(talk, view.id, await pageView(talk, turn, -1));
+}
+
+interface Turn {
+  readonly userId: string;
+  readonly metadata: string;
+  readonly deliveryKey: string;
+}
+
+async function pageView(talk: Talk, { userId, metadata, deliveryKey }: Turn, by: 1 | -1): Promise<ModalView> {
+  const memo = readVoteMemo(metadata);
+  if (memo?.cardTs === undefined)
+    return refusalView(refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card."));
+  const { request, version, choice, channelId, threadTs } = memo;
+  const origin = { account: accountOf(userId, talk.home), channelId, threadTs, surface: "form", deliveryKey } as const;
+  const form = await talk.surface.openVote(origin, choice, `${request}:${version}`, { channelId, ts: memo.cardTs });
+  if (isRefusal(form)) return refusalView(form);
+  return voteView(form, { ...memo, token: form.token, page: Math.max(0, (memo.page ?? 0) + by) });
+}

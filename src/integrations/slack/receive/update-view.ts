@@ -1,0 +1,32 @@
+// Replaces what an open form shows, for an answer that comes after the acknowledgement.
+import type { ModalView } from "@slack/types";
+import { message } from "../../../core/message.ts";
+import { failureOf, failureText } from "../failure.ts";
+import { insist } from "../insist.ts";
+import { patienceOf } from "../post.ts";
+import { answerView } from "../render/views.ts";
+import type { Talk } from "./talk.ts";
+
+/** Well within Slack's three seconds: where the answer takes longer, the person sees at once that it was taken in. */
+export const ackMs = 700;
+
+export function inProgressView(): ModalView {
+  const text = ["This takes a little longer. The answer will appear here."];
+  return answerView("In progress", message("In progress", [{ kind: "text", icon: "wait", text }]));
+}
+
+/** After this the answer goes another way. */
+const showMs = 10_000;
+
+/** True when Slack took it; the same view twice is one view. */
+export async function show(talk: Talk, viewId: string, view: ModalView): Promise<boolean> {
+  try {
+    await insist(patienceOf(talk, showMs, "views.update"), () =>
+      talk.clients.urgent.call("views.update", { view_id: viewId, view }),
+    );
+    return true;
+  } catch (error) {
+    talk.log.warn("a form could not be updated", { why: failureText(failureOf(error)) });
+    return false;
+  }
+}

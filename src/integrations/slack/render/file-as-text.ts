@@ -1,0 +1,51 @@
+// The text of a file as messages, for where Slack refuses the file.
+import { type Attachment, type Message, message } from "../../../core/message.ts";
+import { fit, messageRoom } from "./fit.ts";
+
+/** Slack takes one message a second and channel; more than this many nobody reads there. */
+const partsMost = 20;
+const partChars = 8_000;
+
+/** The first message says what happened; `why` is Slack's code. */
+export function fileAsText(file: Attachment, why: string): readonly Message[] {
+  const { parts, rest } = inParts(file.text);
+  const follows = `Slack rejected the file ${file.name} (${why}). Its text follows in ${parts.length === 1 ? "one message" : `${parts.length} messages`}.`;
+  const missing =
+    rest === 0
+      ? ""
+      : ` The last ${rest} characters are missing. Request less, or send the command again to get the file.`;
+  return [
+    message(`${file.name} comes as text`, [{ kind: "text", icon: "warn", text: [`${follows}${missing}`] }]),
+    ...parts.map((text, index) =>
+      message(`${file.name}, part ${index + 1} of ${parts.length}`, [{ kind: "code", text }]),
+    ),
+  ];
+}
+
+/** Cut at the ends of lines where there are any, each part small enough for one message; `rest` is what is left out. */
+export function inParts(text: string): { readonly parts: readonly string[]; readonly rest: number } {
+  const parts: string[] = [];
+  let from = 0;
+  while (from < text.length && parts.length < partsMost) {
+    const end = endOfPart(text, from);
+    parts.push(text.slice(from, end).replace(/\n$/, ""));
+    from = end;
+  }
+  return { parts, rest: text.length - from };
+}
+
+function endOfPart(text: string, from: number): number {
+  let chars = partChars;
+  // What is escaped takes more room than it has characters.
+  while (chars > 1 && !fitsWhole(text.slice(from, from + chars))) chars = Math.floor(chars / 2);
+  if (from + chars >= text.length) return text.length;
+  const lineEnd = text.lastIndexOf("\n", from + chars - 1);
+  if (lineEnd > from) return lineEnd + 1;
+  // No pair of surrogates is cut in two.
+  const isPair = /[\uD800-\uDBFF]/.test(text.charAt(from + chars - 1)) && chars > 1;
+  return from + chars - (isPair ? 1 : 0);
+}
+
+function fitsWhole(text: string): boolean {
+  return fit(message("part", [{ kind: "code", text }]), messageRoom).attachments.length === 0;
+}

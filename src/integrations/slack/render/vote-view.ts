@@ -1,0 +1,63 @@
+// The form of a vote. Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
+import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
+import type { VoteForm } from "../../../core/ports/surface.ts";
+import { pass, passMessage } from "../gate.ts";
+import { actionId } from "./controls.ts";
+import { filePages } from "./file-pages.ts";
+import { fit } from "./fit.ts";
+import { limits } from "./limits.ts";
+import { type VoteMemo, writeMemo } from "./memo.ts";
+import { blockIds, callbacks, plain, viewRoom } from "./views.ts";
+
+export const previousPage = "previous-page";
+
+/** What is voted on, from the record. Submitting the last page is the vote; submitting another one turns the page. */
+export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
+  const verb = form.choice === "approve" ? "Approve" : "Deny";
+  const shown = fit(passMessage(form.body), form.showsFiles === true ? { ...viewRoom, files: "form" } : viewRoom);
+  const view = {
+    type: "modal",
+    callback_id: callbacks.vote,
+    private_metadata: writeMemo(memo),
+    title: plain(`${verb} ${form.request}`, limits.viewTitle),
+    close: plain("Close", limits.viewButton),
+  } as const;
+  // A body that could not be shown whole is not approved: without a submit button there is no vote.
+  if (form.choice === "approve" && !shown.whole) return { ...view, blocks: [...shown.blocks] };
+  const pages = form.showsFiles === true ? filePages(shown.blocks, shown.attachments) : [shown.blocks];
+  const page = Math.min(memo.page ?? 0, pages.length - 1);
+  const blocks = [...(pages[page] ?? []), ...pageBlocks(page, pages.length)];
+  if (page === pages.length - 1)
+    return { ...view, submit: plain(verb, limits.viewButton), blocks: [...blocks, reasonBlock(form)] };
+  return {
+    ...view,
+    callback_id: callbacks.votePage,
+    // Without the token, no earlier page can be made into a vote.
+    private_metadata: writeMemo({ ...memo, token: "" }),
+    submit: plain("Next page", limits.viewButton),
+    blocks,
+  };
+}
+
+function pageBlocks(page: number, count: number): readonly KnownBlock[] {
+  if (count === 1) return [];
+  const next = page === count - 1 ? "This is the end of the diff." : "The diff goes on. You approve on the last page.";
+  const where: KnownBlock = {
+    type: "context",
+    elements: [plain(`Page ${page + 1} of ${count}. ${next}`, limits.textChars)],
+  };
+  if (page === 0) return [where];
+  const text = plain("Previous page", limits.buttonText);
+  return [where, { type: "actions", elements: [{ type: "button", action_id: actionId(previousPage, 0, 0), text }] }];
+}
+
+function reasonBlock(form: VoteForm): InputBlock {
+  return {
+    type: "input",
+    block_id: blockIds.reason,
+    optional: form.reason === "optional",
+    label: plain("Reason", limits.inputLabel),
+    ...(form.reasonHint === "" ? {} : { hint: plain(pass(form.reasonHint), limits.inputLabel) }),
+    element: { type: "plain_text_input", action_id: "text", multiline: true, max_length: limits.inputChars },
+  };
+}
