@@ -14,6 +14,8 @@ export interface Refusal {
   readonly hint: string;
   /** Only somebody else can mend it, such as the bot's admin: to sign in does not help whoever reads it. */
   readonly byOthers?: true;
+  /** For `not-a-member`: the account is deactivated or does not exist, so no message reaches it. */
+  readonly isDeactivated?: true;
   /** Choices that would be right, e.g. the targets that match: a surface may show them as a menu. */
   readonly choices?: readonly Choice[];
   /** Ways to mend the typed command, for who does not have its text: parameter → other value, or null to leave it out. */

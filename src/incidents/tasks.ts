@@ -17,6 +17,7 @@ export type IncidentTask =
   | "diagnose"
   | "alert"
   | "escalate"
+  | "roles"
   | "remind"
   | "report"
   | "canvas"
@@ -41,6 +42,11 @@ function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<I
     diagnose: when(canPost, evidenceKey(incident)),
     alert: when(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
     escalate: at(escalationDue(incident, config), String(incident.escalation.steps)),
+    // Whenever the people with a role are needed: at news, at an alert, and at a reminder.
+    roles: when(
+      isOngoing(incident) && Object.keys(incident.roles).length > 0,
+      `${incident.changedAt} ${incident.alerts.all} ${incident.remindedAt}`,
+    ),
     remind: at(reminderDue(incident, config)),
     report: when(incident.state === "resolved" && channelOf(incident) !== null, String(endedAt)),
     canvas: when(hasChannel && incident.report?.newest !== undefined, String(incident.report?.newest?.version)),

@@ -55,6 +55,7 @@ async function bed(t: TestContext, kind: TrackerSettings["kind"] | null, more: P
     store: { incidents: store.incidents, transact },
     clock: { now: () => now },
     channels: { audit: "C0" },
+    people: { person: async () => ana.person },
     inForce: () => ({ incidents: config }),
     systems: { tracker: () => server },
   } as unknown as Deps;

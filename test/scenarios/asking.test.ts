@@ -343,3 +343,12 @@ test("a button that somebody made with a stolen token lends nobody's groups", as
   const refused = (await town.records()).find(({ code }) => code === "request.refused");
   assert.deepEqual([refused?.actor?.userId, refused?.details.refusal], [chloe, "forged-vote"]);
 });
+
+test("when the person on call is deactivated, everybody who can approve is asked at once", async (t) => {
+  const town = await startTown(t, { config: withShifts });
+  town.slack.setUser(chloe, { deleted: true });
+  await town.startBot();
+  await tell(town, dev, "restart search");
+  const card = await town.card(({ text }) => text.includes("waits to be approved"));
+  assert.match(await said(town, card, "You can approve it."), new RegExp(ben));
+});

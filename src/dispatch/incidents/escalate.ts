@@ -1,7 +1,6 @@
 // Calls the on-call schedules one after the other while nobody leads. It does not wait for the channel.
 
 import { bold } from "../../core/message.ts";
-import type { Shift } from "../../core/ports/on-call.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { escalationDue, schedulesFor } from "../../incidents/due.ts";
@@ -14,7 +13,7 @@ import type { TaskHandler } from "./jobs.ts";
 interface Called {
   /** The steps that are taken with this one. */
   readonly steps: number;
-  readonly shifts: readonly (Shift & { readonly userId: string })[];
+  readonly userIds: readonly string[];
   /** Sentences: who is called, and which schedules had nobody. */
   readonly says: readonly string[];
 }
@@ -26,17 +25,17 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
   if (due > deps.clock.now()) return { againAt: due };
   const isLate = incident.escalation.steps > 0;
   // Only its members decide who learns of a private incident.
-  const { steps, shifts, says } = await nextOnCall(
-    deps,
-    incident.isPrivate ? [] : schedulesFor(incident, config),
-    incident.escalation.steps,
-  );
+  const {
+    steps,
+    userIds: called,
+    says,
+  } = await nextOnCall(deps, incident.isPrivate ? [] : schedulesFor(incident, config), incident.escalation.steps);
   await changeIncident(deps, { id: incident.id, actor: null }, async (now, tx) => {
     if (now.escalation.steps !== incident.escalation.steps || escalationDue(now, config) === null) return null;
     if (now.escalation.at !== incident.escalation.at) throw new TryLater("the escalation began again", 0);
     if (now.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
     const at = deps.clock.now();
-    const userIds = [...new Set(shifts.map(({ userId }) => userId))];
+    const userIds = [...new Set(called)];
     const next = withPeople({ ...now, escalation: { steps, at } }, userIds);
     const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...says].join(" ");
     if (text === "") return { incident: next };
@@ -59,28 +58,32 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
   return undefined;
 };
 
-/** A schedule that has nobody costs no response time. */
+/** A schedule costs no response time unless somebody on it can take the lead. */
 async function nextOnCall(
   { onCall, clock, people }: Deps,
   schedules: readonly string[],
   taken: number,
 ): Promise<Called> {
   const says: string[] = [];
+  const userIds: string[] = [];
   for (const [index, schedule] of schedules.slice(taken).entries()) {
     const on = await onCall.onShift(schedule, clock.now());
-    const shifts = isRefusal(on)
-      ? []
-      : on.now.flatMap((shift) => (shift.userId === null ? [] : [{ ...shift, userId: shift.userId }]));
-    const names = await Promise.all(
-      shifts.map(({ userId, label }) => people.person(userId).then((one) => (isRefusal(one) ? label : one.name))),
+    const shifts = await Promise.all(
+      (isRefusal(on) ? [] : on.now).flatMap(({ userId, label }) =>
+        userId === null ? [] : people.person(userId).then((person) => ({ userId, label, person })),
+      ),
     );
-    if (shifts.length > 0)
-      return {
-        steps: taken + index + 1,
-        shifts,
-        says: [...says, `Calling ${names.join(" and ")}, on call for ${schedule}.`],
-      };
-    says.push(isRefusal(on) ? on.message : `Nobody in Slack is on call for ${schedule}.`);
+    if (shifts.length === 0) says.push(isRefusal(on) ? on.message : `Nobody in Slack is on call for ${schedule}.`);
+    const called = shifts.filter(({ person }) => !(isRefusal(person) && person.isDeactivated === true));
+    for (const { label } of shifts.filter((one) => !called.includes(one)))
+      says.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
+    if (called.length === 0) continue;
+    const names = called.map(({ label, person }) => (isRefusal(person) ? label : person.name));
+    says.push(`Calling ${names.join(" and ")}, on call for ${schedule}.`);
+    userIds.push(...called.map(({ userId }) => userId));
+    // A guest gets the call, but can't use the bot.
+    if (called.some(({ person }) => !isRefusal(person) || person.code !== "not-a-member"))
+      return { steps: taken + index + 1, userIds, says };
   }
-  return { steps: Math.max(taken + 1, schedules.length), shifts: [], says };
+  return { steps: Math.max(taken + 1, schedules.length), userIds, says };
 }

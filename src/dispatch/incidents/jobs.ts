@@ -17,6 +17,7 @@ import { postAlert, postDiagnosis } from "./evidence.ts";
 import { inTurn } from "./in-turn.ts";
 import { archiveRoom, createRoom, invitePeople, pinSummary, setTopic, tellLack } from "./room.ts";
 import { remindOfUpdate } from "./updates.ts";
+import { vacateRoles } from "./vacate-roles.ts";
 
 export type TaskHandler = (
   handling: Handling,
@@ -36,6 +37,7 @@ const handlers: Readonly<Record<IncidentTask | BoundTask | "owner" | "ticket", T
   diagnose: inTurn(postDiagnosis),
   alert: inTurn(postAlert),
   escalate,
+  roles: vacateRoles,
   remind: remindOfUpdate,
   report: inTurn(postReport),
   canvas: async ({ deps }, incident) =>

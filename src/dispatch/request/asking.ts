@@ -3,12 +3,13 @@
 import { type Candidate, waitingFor } from "../../approvals/eligible.ts";
 import { isOwn } from "../../approvals/own.ts";
 import { type Ring, readRingJob } from "../../approvals/rings.ts";
-import { whomToAsk } from "../../approvals/whom-to-ask.ts";
+import { type ShiftsByGroup, whomToAsk } from "../../approvals/whom-to-ask.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { type Request, standingVotes } from "../../core/request.ts";
+import { isDeactivated } from "../deactivated.ts";
 import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
@@ -59,14 +60,25 @@ async function toAsk(
   const requirement = request.requirement ?? { ping: "none" };
   const { eligible, lapsed } = waitingFor(request, candidates);
   const able = [...eligible, ...lapsed].map((person) => ({ person, groups: groupsIn(candidates, person) }));
+  const shifts = await shiftsOf(deps, request);
+  const skipsOnCall = requirement.ping !== "none" && (await hasDeactivatedShift(deps, shifts));
   return whomToAsk(ring, {
-    requirement,
+    requirement: skipsOnCall ? { ping: "all" } : requirement,
     able,
     rung: request.asked?.rung ?? 0,
-    shifts: await shiftsOf(deps, request),
+    shifts,
     escalation: ring === 3 ? await escalation(deps, request) : [],
     before: new Set(request.asked?.userIds),
   });
+}
+
+/** Whether everybody on call for one of the groups is deactivated. */
+async function hasDeactivatedShift({ people }: Deps, shifts: ShiftsByGroup): Promise<boolean> {
+  for (const userIds of shifts.values()) {
+    const deactivated = await Promise.all([...(userIds ?? [])].map((userId) => isDeactivated(people, userId)));
+    if (deactivated.length > 0 && deactivated.every(Boolean)) return true;
+  }
+  return false;
 }
 
 function groupsIn(candidates: readonly Candidate[], person: PersonRef): readonly GroupName[] {

@@ -52,11 +52,12 @@ export function isShared(channel: Json, home: Home): boolean {
 }
 
 export function notAMember(userId: string, why: string): Refusal {
-  return refuse(
+  const refusal = refuse(
     "not-a-member",
     `${userId} is ${why} account.`,
     "Only full, active members of this workspace can use the bot. Ask one of them to do it.",
   );
+  return why === "a deactivated" || why === "an unknown" ? { ...refusal, isDeactivated: true } : refusal;
 }
 
 export function sharedChannel(name: string): Refusal {

@@ -1,0 +1,9 @@
+// Checks whether a person's Slack account is deactivated, so that the bot does not wait for them.
+import type { People } from "../core/ports/people.ts";
+import { isRefusal } from "../core/refusal.ts";
+
+/** False while the directory does not answer: nobody is passed over on a guess. */
+export async function isDeactivated(people: People, userId: string): Promise<boolean> {
+  const person = await people.person(userId);
+  return isRefusal(person) && person.isDeactivated === true;
+}
