@@ -10,6 +10,8 @@ export const activeRunStates: readonly RunState[] = ["queued", "running"];
 
 export const isActive = ({ state }: Pick<Run, "state">): boolean => activeRunStates.includes(state);
 
+export const needsTakeover = (run: Run): boolean => isActive(run) && run.turn.needsTakeover === true;
+
 export interface Run {
   /** Its request's id; of a schedule with the number of the run: `r-4k7m2qx-12`. */
   readonly id: string;
@@ -31,6 +33,8 @@ export interface Run {
   readonly turn: Turn;
   /** From then on only undos and what always runs are left. */
   readonly trouble: Trouble | null;
+  /** Set once a cleanup step was refused for the requester. Others can take the cleanup over until then; `by` has. */
+  readonly takeover?: { readonly until: number; readonly by: PersonRef | null };
   /** Steps that changed something which was not taken back, by position. */
   readonly standing: readonly number[];
   /** The newest results, for its message. */
@@ -65,6 +69,8 @@ export interface Turn extends Pick<Step, "name" | "role"> {
   readonly givenUpAt?: number | undefined;
   /** Of a metric: since when it is within its bounds, and when it was last seen so. */
   readonly holds?: { readonly since: number; readonly seenAt: number } | undefined;
+  /** The step is refused for the person whom the run acts for. */
+  readonly needsTakeover?: true | undefined;
   /** Of a question: null while it is open, then who confirmed. */
   readonly confirmedBy?: string | null;
 }

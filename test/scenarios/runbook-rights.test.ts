@@ -1,10 +1,11 @@
 // Runbooks where people sign in: the account lends nobody its eyes, and a sign-in may grow old during a run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTown } from "../support/linked.ts";
-import { letAccount, pace, replicasOf, runSays, started, withRunbooks } from "../support/procedures.ts";
-import { tell } from "../support/talk.ts";
-import { ana, ben, dev } from "../support/town.ts";
+import { leap, letAccount, pace, replicasOf, runSays, started, withRunbooks } from "../support/procedures.ts";
+import { approve, tell, wordsOf } from "../support/talk.ts";
+import { ana, ben, dev, eve, startTown } from "../support/town.ts";
 
 const steps = [
   { name: "look", confirm: "Now?" },
@@ -28,4 +29,38 @@ test("Guarantee (runbooks): Neither a dry run nor a schedule reaches a target th
   await tell(town, ben, `confirm ${id}`);
   await runSays(town, id, /is done/);
   assert.equal(replicasOf(town, "search"), 4);
+});
+
+test("undos and finally wait for somebody whom the policy lets, when the requester has lost the right", async (t) => {
+  const drain = {
+    steps: [
+      { name: "down", command: "scale search 0", undo: "auto" },
+      ...steps.slice(0, 1),
+      { name: "up", undoOf: "down" },
+    ],
+    finally: [{ name: "warm", command: "scale recommendations 5" }],
+  };
+  const rule = { name: "auditors", when: { verbs: "scale", groups: "security" }, deny: "Auditors change nothing." };
+  const town = await startTown(t, { config: withRunbooks({ drain }, [rule]) });
+  const clock = new JumpClock();
+  letAccount(town);
+  await town.startBot({ clock, pace });
+  const id = await started(town, "run drain");
+  await runSays(town, id, /Confirm/);
+  town.slack.setUsergroup("S0SECURTY", { users: [eve, ana] });
+  await leap(town, clock, () => 600_000);
+  await tell(town, ben, `confirm ${id}`);
+  await runSays(town, id, /can't do this for ana.*Somebody else must take it over/i);
+
+  assert.match(await tell(town, eve, `confirm ${id}`), /You took over/);
+  await runSays(town, id, /can't do this for eve.*Auditors change nothing/i);
+  assert.equal(replicasOf(town, "search"), 0);
+
+  await tell(town, dev, `confirm ${id}`);
+  for (const name of ["search", "recommendations"]) {
+    const asks = new RegExp(`${name}.* waits to be approved.*took it over`, "s");
+    await approve(town, ben, await town.card((card) => asks.test(wordsOf(card))));
+  }
+  await runSays(town, id, /Nothing is left to undo/);
+  assert.deepEqual([replicasOf(town, "search"), replicasOf(town, "recommendations")], [2, 5]);
 });

@@ -15,8 +15,8 @@ import {
   withRunbooks,
 } from "../support/procedures.ts";
 import { sharedTown } from "../support/shared-town.ts";
-import { approve, ask, cardSays, carriedOut, idOf, requestIn, saysOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, dev, writesOf } from "../support/town.ts";
+import { approve, ask, cardOf, cardSays, carriedOut, idOf, requestIn, saysOf, tell, wordsOf } from "../support/talk.ts";
+import { ana, ben, breachesOf, dev, finn, writesOf } from "../support/town.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -40,6 +40,7 @@ const town = await sharedTown({
       {
         work: { steps },
         closed: { steps },
+        fails: { steps: [{ name: "ask", confirm: "Go on?", timeout: "1h" }] },
         stamp: { steps: [{ name: "ask", confirm: "Was it at {{requestedAt}}?" }] },
       },
       rules,
@@ -143,6 +144,55 @@ test("the way back stays when a schedule is moved, and asks before it overwrites
   await runSays(town, `${id}-1`, /is done/);
 });
 
+const direct = (user, says) =>
+  town.slack.waitUntil(() => town.slack.directMessages(user).find((one) => says.test(wordsOf(one))), `${says}`, 60_000);
+
+/** Ana's schedule has scaled search to zero, she is deactivated, and it is time to go back. Gives the run's id. */
+async function leftOvernight(t) {
+  const id = await scheduled({ after: () => undefined }, 'schedule "scale search 0" daily at 14:00 UTC until 16:00');
+  t.after(async () => {
+    await tell(town, ben, `unschedule ${id}`);
+    town.slack.setUser(ana, { deleted: false });
+    await leapTo(12);
+  });
+  await leapTo(14);
+  await runSays(town, `${id}-1`, /to 0 replicas\./);
+  town.slack.setUser(ana, { deleted: true });
+  await leapTo(16);
+  await runSays(town, `${id}-1`, /deactivated.*Somebody else must take it over/);
+  return `${id}-1`;
+}
+
+test("Guarantee (runbooks): The way back outlasts its requester: somebody takes it over, and others approve it", async (t) => {
+  const before = replicasOf(town, "search");
+  const id = await leftOvernight(t);
+  const call = await direct(ben, new RegExp(`run ${id} waits`));
+  await town.card(({ text }) => text.includes(`run ${id} waits`));
+  await downFor(() => undefined);
+  await town.press(ben, call, "run-command");
+  const card = await cardOf(
+    town,
+    /(r-\w{7}) waits to be approved/.exec(await runSays(town, id, /took it over from/))[1],
+  );
+  await town.press(ben, card, "open-approve");
+  await town.slack.waitForModal(ben, (view) => JSON.stringify(view).includes("you requested it"));
+  assert.equal(replicasOf(town, "search"), 0);
+  await approve(town, finn, card);
+  await runSays(town, id, /is done/);
+  assert.equal(replicasOf(town, "search"), before);
+});
+
+test("an approver can end the wait for a takeover, and everybody hears what was not undone", async (t) => {
+  const before = replicasOf(town, "search");
+  const id = await leftOvernight(t);
+  assert.match(await tell(town, dev, `stop run ${id}`), /or its approvers/);
+  assert.match(await tell(town, ben, `stop run ${id}`), /no longer waits/);
+  await direct(ben, new RegExp(`run ${id} failed.*Nobody took it over.*Not undone`));
+  const card = await ask(town, finn, `scale search ${before}`);
+  await approve(town, ben, card);
+  await cardSays(town, card, /is done and verified/);
+});
+
 test("a step that asks again can't be approved once its time to go back has come", async (t) => {
   const id = await scheduled(t, 'schedule "scale search 7" daily at 08:00 UTC until 08:30');
   const spec = { maxReplicas: 9, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "search" } };
@@ -209,4 +259,20 @@ test("{{requestedAt}} is when a run was requested, and on a schedule when the ru
   const due = clock.now() + until(9);
   await leapTo(9);
   assert.ok((await stampIn(`${id}-1`)) > due - 60_000);
+});
+
+test("a schedule whose channel is archived tells its requester and its approvers of a failure", async (t) => {
+  const id = await scheduled(t, 'schedule "run fails" daily at 14:00 UTC');
+  t.after(() => leapTo(12));
+  await leap(town, clock, () => 1);
+  town.slack.setChannel("#general", { archived: true });
+  try {
+    await leapTo(14);
+    await direct(ben, /could not post this.*please confirm/s);
+    await leapTo(18);
+    for (const user of [ana, ben]) await direct(user, /is_archived.*Nobody confirmed/s);
+    await direct(ana, new RegExp(`failed \\(run ${id}-1\\)`));
+  } finally {
+    town.slack.setChannel("#general", { archived: false });
+  }
 });

@@ -1,4 +1,4 @@
-// `confirm`: the answer to a run's question.
+// `confirm`: answers a run's question, or takes over a cleanup that is refused for its requester.
 import { defineOwn } from "../../core/action.ts";
 import { message } from "../../core/message.ts";
 import { flagOf, wholeNumber, wordOf } from "../../core/params.ts";
@@ -18,7 +18,10 @@ export const confirmStep = defineOwn({
   run: async ({ procedures }, args, asking) => {
     const run = await procedures.confirm(args.run, asking.person, args.step ?? null);
     if (isRefusal(run)) return run;
-    const says = `You confirmed “${visible(run.turn.says)}”. Run ${run.id} goes on.`;
+    const says =
+      typeof run.turn.confirmedBy === "string"
+        ? `You confirmed “${visible(run.turn.says)}”. Run ${run.id} goes on.`
+        : `You took over the cleanup of run ${run.id}. The bot requests its remaining steps in your name.`;
     return message(says, [{ kind: "text", icon: "ok", text: [says] }]);
   },
 });

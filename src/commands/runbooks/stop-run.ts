@@ -3,6 +3,7 @@ import { defineOwn } from "../../core/action.ts";
 import { message } from "../../core/message.ts";
 import { wordOf } from "../../core/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { needsTakeover } from "../../core/run.ts";
 import { readRunId, runWords } from "./parts/chosen.ts";
 
 export const stopTheRun = defineOwn({
@@ -15,7 +16,9 @@ export const stopTheRun = defineOwn({
   run: async ({ procedures }, args, asking) => {
     const run = await procedures.stop(args.run, asking.person);
     if (isRefusal(run)) return run;
-    const says = `Run ${run.id} stops and undoes its steps. A Job that is running ends first.`;
+    const says = needsTakeover(run)
+      ? `Run ${run.id} no longer waits for somebody to take over. Its end names what was not undone.`
+      : `Run ${run.id} stops and undoes its steps. A Job that is running ends first.`;
     return message(says, [{ kind: "text", icon: "undo", text: [says] }]);
   },
 });

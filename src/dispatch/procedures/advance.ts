@@ -56,9 +56,10 @@ async function move(handling: Handling, run: Run): Promise<number> {
   const moved = await turnOf({ handling, approved, procedure, run, step, now });
   if (moved.kind === "again") return 0;
   if (moved.kind === "wait") {
-    const turn = { ...run.turn, ...moved.turn };
+    const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
+    const next = { ...run, turn, ...(moved.takeover === undefined ? {} : { takeover: moved.takeover }) };
     const isSame = JSON.stringify(turn) === JSON.stringify(run.turn);
-    return isSame || (await deps.store.transact((tx) => storeRun(deps, tx, { ...run, turn }))) ? moved.until : 0;
+    return isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? moved.until : 0;
   }
   const result = { ...moved.result, position, name, role, says: redact(moved.result.says) };
   const details = { step: stepTitle(result), says: result.says, ...(result.request && { change: result.request }) };

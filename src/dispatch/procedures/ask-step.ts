@@ -33,7 +33,7 @@ import type { StepInvoked } from "./plan-step.ts";
 import { invokeStep, planStep, reachOf } from "./plan-step.ts";
 import { storeRun } from "./store-run.ts";
 import type { AtTurn, Move } from "./turn.ts";
-import { afterRefusal, personAtTurn, stepDone, stepFailed } from "./turn.ts";
+import { afterRefusal, personAtTurn, requesterAt, stepDone, stepFailed } from "./turn.ts";
 
 interface Planned extends StepInvoked {
   readonly plan: Plan;
@@ -56,7 +56,7 @@ export async function changeTurn(at: AtTurn, command: Command, undone?: Changed)
   const { deps } = handling;
   if (step.role === "step" && now >= Math.min(run.turn.since + step.timeoutMs, run.backAt ?? Infinity))
     return stepFailed(`It could not start in time. ${run.turn.says === step.says ? "" : run.turn.says}`.trim());
-  const halted = await haltOver(deps.store, at.approved.requester);
+  const halted = await haltOver(deps.store, requesterAt(at));
   const planned = halted === null ? await plannedNow(at, command) : haltedNow(haltIn(halted));
   if (isRefusal(planned)) {
     const isGone = undone !== undefined && gone.has(`${command.verb}: ${planned.code}`);
@@ -69,11 +69,20 @@ export async function changeTurn(at: AtTurn, command: Command, undone?: Changed)
   if (isRefusal(beyond)) return afterRefusal(at, beyond);
   const met = at.approved.requirement;
   const asked = decision.kind === "approvals" ? decision.requirement : null;
-  const why = beyond ?? (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
+  const why =
+    beyond ??
+    whyTakenOver(at, met ?? asked) ??
+    (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
   if (why === null) return open(at, planned, { ...decision, kind: "allow" }, null);
   const requirement = met !== null && asked !== null ? meetingEach(met, asked) : (met ?? asked);
   if (requirement === null) return stepFailed(`${why} Request the run again to accept that.`);
   return open(at, planned, { ...decision, kind: "approvals", requirement }, why);
+}
+
+/** Whoever takes over may be the one who approved the run, so those votes don't cover their steps. */
+function whyTakenOver({ run }: AtTurn, requirement: Requirement | null): string | null {
+  const by = run.takeover?.by ?? null;
+  return by === null || requirement === null ? null : `${by.name} took it over from ${run.requester.name}.`;
 }
 
 export async function undoTurn(at: AtTurn, position: number): Promise<Move> {
@@ -192,8 +201,8 @@ async function open(at: AtTurn, planned: Planned, decision: Ask["decision"], why
       claim: (tx, { id, plan, expiresAt }) => {
         const says = why === null ? plan.title : `${why} ${id} waits to be approved.`;
         const deadline = deadlineOf(step, why === null ? now + step.timeoutMs : expiresAt);
-        const turn = { ...run.turn, says, deadline, request: id, tries: run.turn.tries + 1, givenUpAt: undefined };
-        return storeRun(deps, tx, { ...run, turn });
+        const turn = { ...run.turn, says, deadline, request: id, tries: run.turn.tries + 1 };
+        return storeRun(deps, tx, { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } });
       },
     },
   });

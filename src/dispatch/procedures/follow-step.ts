@@ -75,6 +75,8 @@ async function afterRequest(at: AtTurn, request: Request): Promise<Move> {
 
 /** Of one that wrote nothing, and that no person refused. */
 function isWorthAnotherTry({ run, step }: AtTurn, { state, says, requirement }: Request): boolean {
-  if (state === "done" || requirement !== null || run.turn.tries >= mostTries) return false;
+  if (state === "done" || run.turn.tries >= mostTries) return false;
+  // A way back is asked for again when its card expired, or its requester left meanwhile.
+  if (requirement !== null) return run.takeover !== undefined && state !== "denied" && state !== "cancelled";
   return step.role === "finally" || state === "expired" || says === changedBeforeStart;
 }

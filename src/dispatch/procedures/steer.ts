@@ -5,12 +5,12 @@ import { stepTitle } from "../../changes/procedure.ts";
 import { noSuchRun, noSuchSchedule } from "../../commands/runbooks/parts/chosen.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
-import { isHuman } from "../../core/person.ts";
+import { isHuman, refOf } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Run, Schedule } from "../../core/run.ts";
-import { isActive } from "../../core/run.ts";
+import { isActive, needsTakeover } from "../../core/run.ts";
 import type { Deps } from "../deps.ts";
 import { recordOfRun, storeRun, wakeJob } from "./store-run.ts";
 import { endSchedule } from "./store-schedule.ts";
@@ -25,6 +25,9 @@ export async function confirmRun(
   tx: Tx,
   { step, ...steering }: Steering & { readonly step: number | null },
 ): Promise<Run | Refusal> {
+  const waiting = await tx.runs.get(steering.id);
+  if (waiting !== null && needsTakeover(waiting) && (step === null || step === waiting.turn.position + 1))
+    return takeOver(deps, tx, waiting, steering.by);
   const run = await activeRun(tx, steering);
   if (isRefusal(run)) return run;
   const { turn } = run;
@@ -43,9 +46,25 @@ export async function confirmRun(
   return woken(deps, tx, { ...run, turn: { ...turn, confirmedBy: steering.by.name } });
 }
 
+/** Anybody may: the policy decides each further step for them, and approvers vote on it. */
+async function takeOver(deps: Deps, tx: Tx, run: Run, by: Person): Promise<Run> {
+  const now = deps.clock.now();
+  const says = `${by.name} takes over the cleanup from ${run.requester.name}.`;
+  await recordOfRun(deps, tx, run, { code: "run.confirmed", actor: by, details: { step: stepTitle(run.turn), says } });
+  return woken(deps, tx, {
+    ...run,
+    takeover: { until: run.takeover?.until ?? now, by: refOf(by) },
+    turn: { ...run.turn, says, since: now, tries: 0, deadline: undefined, needsTakeover: undefined },
+  });
+}
+
 export async function stopRun(deps: Deps, tx: Tx, steering: Steering): Promise<Run | Refusal> {
   const run = await activeRun(tx, steering);
   if (isRefusal(run)) return run;
+  if (needsTakeover(run)) {
+    await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
+    return woken(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
+  }
   if (run.trouble !== null || run.turn.role !== "step")
     return refuse("already-so", `Run ${run.id} is already cleaning up.`, details(run));
   await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });

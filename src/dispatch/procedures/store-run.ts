@@ -5,16 +5,18 @@ import type { AuditCode } from "../../core/audit.ts";
 import { canonicalJson, digestOf, shortDigest } from "../../core/digest.ts";
 import type { Message } from "../../core/message.ts";
 import { message, person } from "../../core/message.ts";
+import type { OutboxMessage } from "../../core/outbox.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { ProcedureChange } from "../../core/procedure.ts";
 import type { Request } from "../../core/request.ts";
 import type { Run } from "../../core/run.ts";
-import { isActive } from "../../core/run.ts";
+import { isActive, needsTakeover } from "../../core/run.ts";
 import { visible } from "../../core/visible.ts";
 import { append } from "../append.ts";
 import type { Deps } from "../deps.ts";
 import type { Recorded } from "../record.ts";
 import { plainEvent } from "../record.ts";
+import { callForTakeover, notifyOfFailedCleanup } from "./takeover-call.ts";
 
 type Storing = Pick<Deps, "clock" | "channels">;
 
@@ -51,7 +53,11 @@ export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolea
   });
   // An edit of a message notifies nobody.
   if (next.turn.confirmedBy === null && before?.turn.confirmedBy !== null)
-    await inThreadOf(tx, next, `asks:${next.turn.position}`, notice(next, `please confirm: ${next.turn.says}`));
+    await tx.outbox.put({
+      ...threadMessage(next, `asks:${next.turn.position}`, notice(next, `please confirm: ${next.turn.says}`)),
+      notifyApprovers: true,
+    });
+  if (needsTakeover(next) && before?.turn.needsTakeover !== true) await callForTakeover(deps, tx, next);
   if (!isActive(next)) await afterEnd(deps, tx, next);
   return true;
 }
@@ -64,7 +70,9 @@ async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
     details: { state, says },
   });
   // Of a run that somebody typed, its request tells them.
-  if (state === "failed" && run.id !== run.request) await inThreadOf(tx, run, "end", notice(run, says));
+  if (state === "failed" && run.id !== run.request)
+    await tx.outbox.put({ ...threadMessage(run, "end", notice(run, says)), notifyApprovers: true });
+  if (state === "failed" && run.takeover !== undefined) await notifyOfFailedCleanup(deps, tx, run);
   for (const waiting of await tx.runs.list({ states: ["queued"], limit: 100 }))
     if (sharesTarget(waiting, run)) await tx.jobs.put(wakeJob(waiting, run.id, deps.clock.now()));
 }
@@ -78,15 +86,12 @@ export function notice({ requester, title }: Pick<Run, "requester" | "title">, s
 }
 
 export function inThreadOf(tx: Tx, run: Run, name: string, said: Message): Promise<void> {
+  return tx.outbox.put(threadMessage(run, name, said));
+}
+
+function threadMessage(run: Run, name: string, said: Message): OutboxMessage {
   const to = { channelId: run.channelId, thread: { key: runKey(run) } };
-  return tx.outbox.put({
-    key: `${runKey(run)}:${name}`,
-    living: false,
-    to,
-    message: said,
-    request: run.request,
-    lane: "story",
-  });
+  return { key: `${runKey(run)}:${name}`, living: false, to, message: said, request: run.request, lane: "story" };
 }
 
 type OfRun = Partial<Recorded> & { readonly code: AuditCode };

@@ -67,6 +67,7 @@ export async function tellOfSchedule(
     message: said,
     request: id,
     lane: "answer",
+    notifyApprovers: true,
   });
 }
 

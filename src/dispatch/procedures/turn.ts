@@ -2,9 +2,10 @@
 
 import type { Message } from "../../core/message.ts";
 import { durationText } from "../../core/params.ts";
-import type { Person } from "../../core/person.ts";
+import type { Person, PersonRef } from "../../core/person.ts";
 import type { ApprovedStep, ProcedureChange } from "../../core/procedure.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
 import type { Request } from "../../core/request.ts";
 import type { Run, StepResult, Turn } from "../../core/run.ts";
 import { ownValues } from "../../runbooks/fill.ts";
@@ -32,7 +33,12 @@ export type Ended = Omit<StepResult, "position" | "name" | "role">;
 
 export type Move =
   /** Nothing is to be done until then, unless a person or the step's request says so. */
-  | { readonly kind: "wait"; readonly until: number; readonly turn?: Partial<Turn> }
+  | {
+      readonly kind: "wait";
+      readonly until: number;
+      readonly turn?: Partial<Turn>;
+      readonly takeover?: NonNullable<Run["takeover"]>;
+    }
   /** `answer` goes into the run's thread. */
   | { readonly kind: "end"; readonly result: Ended; readonly answer?: Message }
   /** Something was stored: the run is read again. */
@@ -47,8 +53,10 @@ export const isCalledOff = ({ run, step }: AtTurn): boolean => run.trouble !== n
 const retryMs = 5_000;
 
 /** What passes is waited out until the step's deadline. What always runs waits for as long as it takes. */
-export function afterRefusal({ run, step, now }: AtTurn, refusal: Refusal): Move {
+export function afterRefusal(at: AtTurn, refusal: Refusal): Move {
+  const { run, step, now } = at;
   const says = refusal.message;
+  if (step.role !== "step" && aboutThePerson.has(refusal.code)) return awaitTakeover(at, refusal);
   if (!isPassing(refusal) && refusal.code !== "target-unreachable") return stepFailed(says);
   // A gate may never open.
   const deadline =
@@ -60,10 +68,35 @@ export function afterRefusal({ run, step, now }: AtTurn, refusal: Refusal): Move
   return { kind: "wait", until: now + retryMs, turn: { says, deadline } };
 }
 
-export function personAtTurn({
-  handling,
-  approved,
-  procedure,
-}: Pick<AtTurn, "handling" | "approved" | "procedure">): Promise<Person | Refusal> {
-  return requesterOf(handling.deps, { requester: approved.requester, under: procedure });
+/** Refusals that somebody else might not get. */
+const aboutThePerson: ReadonlySet<RefusalCode> = new Set([
+  "not-a-member",
+  "not-linked",
+  "denied-by-policy",
+  "no-rule",
+  "over-limit",
+  "unreachable-quorum",
+] as const);
+const takeoverMs = 7 * 86_400_000;
+/** The step goes on by itself when the person gets their rights back. */
+const recheckMs = 30_000;
+
+/** A service must not stay down because its requester has left. */
+function awaitTakeover(at: AtTurn, { message }: Refusal): Move {
+  const { run, now } = at;
+  const takeover = run.takeover ?? { until: now + takeoverMs, by: null };
+  const refused = `The bot can't do this for ${requesterAt(at).name}: ${message}`;
+  if (now >= takeover.until) return stepFailed(`${refused} Nobody took it over.`);
+  const says = `${refused} Somebody else must take it over.`;
+  const deadline = deadlineOf(at.step, takeover.until);
+  return { kind: "wait", until: now + recheckMs, turn: { says, deadline, needsTakeover: true }, takeover };
+}
+
+type OfRun = Pick<AtTurn, "approved"> & Partial<Pick<AtTurn, "run">>;
+
+/** Whom the run acts for now. */
+export const requesterAt = ({ approved, run }: OfRun): PersonRef => run?.takeover?.by ?? approved.requester;
+
+export function personAtTurn(at: OfRun & Pick<AtTurn, "handling" | "procedure">): Promise<Person | Refusal> {
+  return requesterOf(at.handling.deps, { requester: requesterAt(at), under: at.procedure });
 }

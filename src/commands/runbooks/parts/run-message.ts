@@ -4,7 +4,7 @@ import { stepTitle } from "../../../changes/procedure.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/message.ts";
 import { code, message, time } from "../../../core/message.ts";
 import type { Run, RunState } from "../../../core/run.ts";
-import { isActive } from "../../../core/run.ts";
+import { isActive, needsTakeover } from "../../../core/run.ts";
 import { visible } from "../../../core/visible.ts";
 
 const states = {
@@ -60,7 +60,17 @@ function buttonsOf(run: Run): readonly Button[] {
   const buttons: Button[] = [];
   if (isActive(run) && turn.confirmedBy === null)
     buttons.push({ action, label: "Confirm", style: "primary", value: `confirm ${id} --step ${turn.position + 1}` });
+  if (needsTakeover(run)) buttons.push(takeoverButton(run));
   if (isActive(run) && trouble === null && turn.role === "step")
     buttons.push({ action, label: "Stop and undo", style: "danger", value: `stop run ${id}` });
   return [...buttons, { action, label: "All steps and output", value: `runs ${id}` }];
+}
+
+export function takeoverButton({ id, turn }: Run): Button {
+  return {
+    action: "run-command",
+    label: "Take over",
+    style: "primary",
+    value: `confirm ${id} --step ${turn.position + 1}`,
+  };
 }
