@@ -26,6 +26,7 @@ export type BuildSettings = {
 
 /** The others are no part of a cluster. */
 const everyProgram = components
+  .filter(({ isOnDemand }) => !isOnDemand)
   .map(({ name }) => name)
   .filter((name) => name !== "helm" && name !== "victoria-logs" && name !== "argo-rollouts" && name !== "nats-server");
 
@@ -107,7 +108,18 @@ async function build(place: Place, toolchain: Toolchain, settings: BuildSettings
     // -mod=readonly: what go.mod and go.sum pin is what is built, or the build fails.
     await runGo(
       toolchain,
-      ["build", "-mod=readonly", "-trimpath", "-buildvcs=false", "-ldflags", flags, "-o", partial, component.package],
+      [
+        "build",
+        "-mod=readonly",
+        "-trimpath",
+        "-buildvcs=false",
+        ...(component.buildFlags ?? []),
+        "-ldflags",
+        flags,
+        "-o",
+        partial,
+        component.package,
+      ],
       component,
       settings,
     );
@@ -157,7 +169,7 @@ async function isExecutable(path: string): Promise<boolean> {
 
 if (import.meta.main) {
   const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
-  const every = components.map((component) => component.name);
+  const every = components.filter(({ isOnDemand }) => !isOnDemand).map(({ name }) => name);
   for (const [name, path] of await programsFor({ environment: process.env, say }, every)) {
     process.stdout.write(`${name} ${path}\n`);
   }

@@ -6,15 +6,29 @@ import { join } from "node:path";
 /** One program of the test bed. `requires` is the module whose version in our go.mod is the program's version. */
 export type Component = {
   readonly name: ComponentName;
-  readonly module: "k8s" | "kwok" | "metrics-server" | "helm" | "victoria-logs" | "argo-rollouts" | "nats-server";
+  readonly module:
+    | "k8s"
+    | "kwok"
+    | "metrics-server"
+    | "helm"
+    | "victoria-logs"
+    | "argo-rollouts"
+    | "argo-cd"
+    | "nats-server";
   readonly package: string;
   readonly requires: string;
   /** Linker flags for a version such as `v1.36.3`, so that the program says its version as a release would. */
   readonly stamp: (version: string) => readonly string[];
+  readonly buildFlags?: readonly string[];
+  /** Built only when a test asks for it by name: `build.ts`, and with it CI, leave it out. */
+  readonly isOnDemand?: true;
 };
 
 /** What a cluster is started of; the others are tools of some tests, which ask for them by name. */
-export type ClusterComponent = Exclude<ComponentName, "helm" | "victoria-logs" | "argo-rollouts" | "nats-server">;
+export type ClusterComponent = Exclude<
+  ComponentName,
+  "helm" | "victoria-logs" | "argo-rollouts" | "argo-cd" | "nats-server"
+>;
 
 export type ComponentName =
   | "kube-apiserver"
@@ -25,6 +39,7 @@ export type ComponentName =
   | "kwok"
   | "metrics-server"
   | "argo-rollouts"
+  | "argo-cd"
   | "helm"
   | "nats-server"
   | "victoria-logs";
@@ -81,6 +96,16 @@ export const components: readonly Component[] = [
     stamp: () => [],
   },
   {
+    name: "argo-cd",
+    module: "argo-cd",
+    package: ".",
+    requires: "github.com/argoproj/argo-cd/v3",
+    stamp: () => [],
+    // It shares no compiled package with the others, and the tests do not need it optimised.
+    buildFlags: ["-gcflags=all=-N -l -dwarf=false"],
+    isOnDemand: true,
+  },
+  {
     name: "victoria-logs",
     module: "victoria-logs",
     package: "github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs",
@@ -111,7 +136,7 @@ export type PinnedComponent = Component & {
   readonly version: string;
   /** The least Go version that the module accepts, such as `1.26.0`. */
   readonly goVersion: string;
-  /** Changes whenever go.mod, go.sum or the stamp changes. */
+  /** Changes whenever go.mod, go.sum, the stamp or our own main.go changes. */
   readonly pin: string;
 };
 
@@ -133,7 +158,8 @@ export async function pinned(component: Component): Promise<PinnedComponent> {
   if (version === undefined || goVersion === undefined) {
     throw new Error(`${join(moduleDirectory, "go.mod")} does not say "go" and a version of ${component.requires}`);
   }
-  const parts = [goMod, goSum, component.stamp(version).join(" ")];
+  const ownSource = component.package === "." ? [await readFile(join(moduleDirectory, "main.go"), "utf8")] : [];
+  const parts = [goMod, goSum, component.stamp(version).join(" "), ...ownSource];
   const pin = createHash("sha256").update(parts.join("\0")).digest("hex").slice(0, 12);
   return { ...component, moduleDirectory, version, goVersion, pin };
 }
