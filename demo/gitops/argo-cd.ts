@@ -2,6 +2,7 @@
 
 import { canonicalJson } from "../../src/core/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json.ts";
+import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
 import { type Commit, marked, timestamp, type World } from "./world.ts";
 
 export async function argoRound(world: World, namespace: string): Promise<void> {
@@ -21,21 +22,56 @@ function tracked(app: JsonObject, { revision, deployment }: Commit): Commit {
   return { revision, deployment: marked(deployment, "annotations", { "argocd.argoproj.io/tracking-id": id }) };
 }
 
-async function operate(world: World, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject> {
-  const [operation, state] = [mapAt(app, "operation"), mapAt(app, "status", "operationState")];
-  if (state.phase !== "Running") {
-    const fresh = { message: null, finishedAt: null, retryCount: 0, operation: { info: [], ...operation } };
-    return { status: { operationState: { ...fresh, phase: "Running", startedAt: timestamp() } } };
+const blocked = "Sync operation blocked by sync window";
+
+/** A window also holds back an operation that is being terminated (controller/sync.go). */
+async function isBlocked(world: World, app: JsonObject, how: "manual" | "automatic"): Promise<boolean> {
+  const path = `/apis/argoproj.io/v1alpha1/namespaces/${textAt(app, "metadata", "namespace")}/appprojects`;
+  const projects = listAt(await world.get(path), "items");
+  const project = projects.find((one) => textAt(one, "metadata", "name") === textAt(app, "spec", "project"));
+  const { allows } = checkSyncWindows(mapAt(project), app, Date.now());
+  return allows === "none" || (allows === "manual" && how === "automatic");
+}
+
+async function operate(world: World, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject | null> {
+  const state = mapAt(app, "status", "operationState");
+  // As `setOperationState` does up to Argo CD 3.5, this merge patch keeps every field of the last operation that the new one lacks.
+  if (state.phase !== "Running" && state.phase !== "Terminating") {
+    const started = { operation: mapAt(app, "operation"), phase: "Running", startedAt: timestamp(), finishedAt: null };
+    // The first pass finds no state that says who started the sync, and takes it for an automatic one.
+    const isHeld = state.phase === undefined && (await isBlocked(world, app, "automatic"));
+    return { status: { operationState: { ...started, ...(isHeld && { message: blocked }) } } };
   }
-  const revision = textAt(operation, "sync", "revision");
+  // Every later pass resumes from the stored state, and not from `operation`.
+  const operation = mapAt(state, "operation");
+  if (await isBlocked(world, app, at(operation, "initiatedBy", "automated") === true ? "automatic" : "manual")) {
+    return state.phase === "Running" && state.message !== blocked
+      ? { status: { operationState: { message: blocked } } }
+      : null;
+  }
+  if (state.phase === "Terminating") {
+    const terminated = { phase: "Failed", message: "Operation terminated", finishedAt: timestamp() };
+    return { operation: null, status: { operationState: terminated } };
+  }
+  // A retry waits for the next second.
+  return state.finishedAt === timestamp() ? null : syncOnce(world, app, commits);
+}
+
+async function syncOnce(world: World, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject> {
+  const state = mapAt(app, "status", "operationState");
+  const operation = mapAt(state, "operation");
+  const [revision, only] = [textAt(operation, "sync", "revision"), listAt(operation, "sync", "resources")];
   const commit = commits.find((one) => one.revision === revision);
+  const isLeftOut = only.length > 0 && !only.some((one) => textAt(one, "kind") === "Deployment");
   const error =
     commit === undefined
       ? `unable to resolve '${revision}' to a commit SHA`
-      : await world.apply(commit.deployment, "argocd-controller");
+      : isLeftOut
+        ? null
+        : await world.apply(commit.deployment, "argocd-controller");
   const ended = { finishedAt: timestamp(), message: error ?? "successfully synced (all tasks run)" };
-  const retries = numberAt(state, 0, "retryCount");
-  if (error !== null && retries < numberAt(operation, 0, "retry", "limit"))
+  const [retries, limit] = [numberAt(state, 0, "retryCount"), numberAt(operation, 0, "retry", "limit")];
+  if (error !== null && (retries < limit || limit < 0))
     return { status: { operationState: { ...ended, retryCount: retries + 1 } } };
   if (error !== null) return { operation: null, status: { operationState: { ...ended, phase: "Failed" } } };
   const history = listAt(app, "status", "history");
@@ -47,7 +83,7 @@ async function operate(world: World, app: JsonObject, commits: readonly Commit[]
     deployedAt: ended.finishedAt,
   };
   // A self-heal syncs single resources, which leaves no history.
-  const isPartial = listAt(operation, "sync", "resources").length > 0;
+  const isPartial = only.length > 0;
   return {
     operation: null,
     status: { operationState: { ...ended, phase: "Succeeded" }, history: isPartial ? history : [...history, entry] },
@@ -74,13 +110,17 @@ async function compare(world: World, app: JsonObject, head: Commit | undefined):
     isJsonObject(automated) &&
     automated.enabled !== false &&
     (!isAttempted || (last.phase === "Succeeded" && automated.selfHeal === true));
-  if (!isSame && maySync)
+  if (!isSame && maySync && !(await isBlocked(world, app, "automatic")))
     return {
-      ...patch,
+      status: { ...patch.status, operationState: null },
       operation: {
         initiatedBy: { automated: true },
         retry: { limit: 5 },
-        sync: { revision, resources: isAttempted ? [resource] : [] },
+        sync: {
+          revision,
+          ...(automated.prune === true && { prune: true }),
+          ...(isAttempted && { resources: [resource] }),
+        },
       },
     };
   const comparedAt = textAt(app, "status", "reconciledAt");

@@ -88,6 +88,7 @@ export type LifeEvent =
       readonly drift: readonly string[];
       /** For a request under break-glass: why whoever used it may no longer, or null while they may. Absent: it does not count. */
       readonly glass?: Refusal | null;
+      readonly as?: Person;
     }
   /** Approved, and not yet started for this reason. */
   | { readonly kind: "waits"; readonly says: string }

@@ -39,6 +39,7 @@ export function claim(request: Request, event: Of<"claim">, context: LifeContext
     leaseUntil: now + event.leaseMs,
     startedAt: now,
     steps: [],
+    ...(event.as === undefined ? {} : { as: event.as }),
   };
   const next: Request = { ...held, state: "executing", execution, says: "being written" };
   const details = { runner: event.runner, fence: execution.fence, drift: event.drift, policy: event.decision.policy };

@@ -1,9 +1,11 @@
 // What of a changed object is approved: where it stands, the exact call, and every field with its value before and after.
+
 import { createHmac } from "node:crypto";
 import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json.ts";
 import type { ObjectRef } from "../core/kube.ts";
 import type { PreviewedChange } from "../core/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
+import { boundContent } from "./bound.ts";
 import type { Identities, Under } from "./view.ts";
 
 export function objectContent(change: PreviewedChange, under: Under): Json {
@@ -13,6 +15,7 @@ export function objectContent(change: PreviewedChange, under: Under): Json {
     object: identityOf(change.object, under.identities),
     operation: change.operation,
     ...(change.statusFields === undefined ? {} : { status: mapAt(change.before, "status") }),
+    ...boundContent(change),
     call: {
       method: call.method,
       path: call.path,

@@ -31,6 +31,9 @@ export const auditCodes = {
   "undo.intended": "The bot is about to undo a timed change, such as the fault of a drill.",
   "undo.delayed": "A timed change could not be undone yet. The bot keeps trying.",
   "undo.ended": "A timed change was undone and read back, or nothing was left to undo.",
+  "termination.intended": "The bot is about to withdraw or terminate the Argo CD sync of a request that has ended.",
+  "termination.delayed": "Such a sync could not be stopped yet. The bot keeps trying.",
+  "termination.ended": "Such a sync is over, and that was read back.",
   "incident.declared": "A person or an alert opened an incident.",
   "incident.changed": "An incident's state, severity, roles or settings changed, or an update was sent.",
   "incident.noted":

@@ -27,8 +27,17 @@ export interface ObjectChange {
   readonly statusFields?: readonly string[];
   /** Of a GitOps app: the policy and freezes are asked about these too. */
   readonly deploys?: readonly Deployed[];
+  /** What the call sets going without writing it. The change is approved only while that stays as it is. */
+  readonly bound?: Bound;
   /** The live object, without status, managedFields and version fields; null before a creation. */
   readonly before: KubeObject | null;
+}
+
+export interface Bound {
+  /** Paths in `before`, such as `spec.source`. */
+  readonly fields: readonly string[];
+  /** About other objects, as people read it. It must hold no secret. */
+  readonly facts?: Readonly<Record<string, string>>;
 }
 
 /** A change of the bot's own settings, for verbs such as halt. */

@@ -30,6 +30,7 @@ export const refusalCodes = {
   "already-so": "There is nothing to change.",
   paused: "The rollout is paused.",
   "owner-reverts": "Argo CD or Flux would revert the change within seconds.",
+  "sync-window": "A sync window of the Argo CD project blocks the sync.",
   "no-logs": "There is no log to show.",
   "no-metrics": "The cluster has no metrics API.",
   "unsupported-strategy": "The workload's update strategy is not supported.",

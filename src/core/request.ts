@@ -4,7 +4,7 @@ import type { BrokenGlass } from "./break-glass.ts";
 import type { Digest } from "./digest.ts";
 import type { HumanId, Nonce, RequestId } from "./ids.ts";
 import type { Powers } from "./incident-powers.ts";
-import type { Assurance, PersonRef } from "./person.ts";
+import type { Assurance, Person, PersonRef } from "./person.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { Requirement } from "./policy.ts";
 import type { Statement } from "./statement.ts";
@@ -102,6 +102,8 @@ export interface Execution {
   readonly leaseUntil: number;
   readonly startedAt: number;
   readonly steps: readonly StepRecord[];
+  /** Of a plan that starts an Argo CD sync: the requester at the start, with whose rights the bot can stop it. */
+  readonly as?: Person;
 }
 
 /** Of a request that is a step of a run. */

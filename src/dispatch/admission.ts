@@ -14,10 +14,12 @@ import type { Request } from "../core/request.ts";
 import type { TimedChange } from "../core/timed.ts";
 import { withoutAllocated } from "../kubernetes/allocated.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
+import { carriesToken } from "../kubernetes/gitops/operation.ts";
 import { meaningFor } from "../kubernetes/normalise.ts";
 import { splitPatch } from "../kubernetes/routes.ts";
 import type { Deps } from "./deps.ts";
 import { clusterConfig } from "./deps.ts";
+import { stopPrefix, syncOf } from "./syncs/started.ts";
 
 export interface Admission {
   readonly cluster: string;
@@ -38,6 +40,7 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   if (write.operation === "UPDATE" && write.subresource === "" && fieldsOf(write).length === 0) return true;
   if (write.claim.startsWith("undo-"))
     return isUndo(await deps.store.timed.get(write.claim.slice("undo-".length)), write);
+  if (write.claim.startsWith(stopPrefix)) return isWithdrawal(deps.store, write);
   const id = parseRequestId(write.claim);
   const request = id === null ? null : await deps.store.requests.get(id);
   if (request === null || !(await isApprovedDigest(deps.store, request))) return false;
@@ -129,6 +132,17 @@ function setsWeights({ object, canary }: TimedChange, split: Json, write: Admiss
   if (canary === undefined || before === null || write.subresource !== "" || !isOf(object, write)) return false;
   const spec = { ...mapAt(before, "spec"), ...mapAt(splitPatch(before, canary.to, split), "spec") };
   return after !== null && fieldsOf({ before: { ...before, spec }, after }).length === 0;
+}
+
+/** Only the request's own operation is removed, and only after the audit log says so. */
+async function isWithdrawal({ requests, audit }: Store, write: Admission): Promise<boolean> {
+  const id = parseRequestId(write.claim.slice(stopPrefix.length));
+  const request = id === null ? null : await requests.get(id);
+  const sync = request && syncOf(request.plan);
+  if (request === null || sync === null || write.operation !== "UPDATE" || !isOf(sync.object, write)) return false;
+  const { operation, ...rest } = write.before ?? {};
+  if (!carriesToken(operation, sync.token) || fieldsOf({ before: rest, after: write.after }).length > 0) return false;
+  return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 }
 
 function isUndo(timed: TimedChange | null, write: Admission): boolean {

@@ -47,6 +47,7 @@ import { endWithoutGroups } from "./request/lost-groups.ts";
 import { tellOthers } from "./request/telling.ts";
 import { transition } from "./request/transition.ts";
 import { callBack } from "./statements/callback.ts";
+import { stopSync } from "./syncs/stop.ts";
 import { advanceTimed } from "./timed/job.ts";
 import { openVote, vote } from "./vote/vote.ts";
 import { advanceWindow } from "./windows/job.ts";
@@ -228,6 +229,7 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
     "grant-warn": (job) => watchGrant(deps, job),
     "grant-end": (job) => endGrant(deps, job),
     timed: (job) => advanceTimed(deps, job),
+    "stop-sync": (job) => stopSync(deps, job),
     "freeze-over": async (job) => {
       await freezeOver(deps, job);
       return undefined;

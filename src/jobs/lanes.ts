@@ -11,6 +11,7 @@ const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   recover: "recoveries",
   "grant-end": "ends",
   timed: "ends",
+  "stop-sync": "ends",
   "freeze-over": "ends",
   "grant-warn": "people",
   "follow-up": "people",

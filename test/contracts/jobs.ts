@@ -35,6 +35,7 @@ const kinds: readonly JobKind[] = [
     "grant-warn",
     "grant-end",
     "timed",
+    "stop-sync",
     "freeze-over",
     "window",
     "campaign",

@@ -1,10 +1,10 @@
-// What the admission webhook lets through of a canary and of a Rollout's status.
+// What the admission webhook lets through of a canary, of a withdrawn sync and of a Rollout's status.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryRoute } from "../../demo/cluster/seed/storefront.ts";
 import { statusPatchOf } from "../../src/commands/parts/change.ts";
 import type { JsonObject } from "../../src/core/json.ts";
-import type { ObjectRef } from "../../src/core/kube.ts";
+import { type ObjectRef, requestAnnotation } from "../../src/core/kube.ts";
 import { type Admission, isAdmitted } from "../../src/dispatch/admission.ts";
 import { splitOf } from "../../src/kubernetes/routes.ts";
 
@@ -12,10 +12,13 @@ const id = "r-4k7m2qx";
 const kind = { group: "acme.example", version: "v1", resource: "things", namespaced: true };
 const object = { cluster: "production", kind, namespace: "storefront", name: "gallery", uid: "" } as ObjectRef;
 
-function admits({ state = "verifying", changes = [] as object[], timed = {} }, write: Partial<Admission>) {
+function admits(
+  { state = "verifying", changes = [] as object[], timed = {}, goals = [] as object[], isRecorded = true },
+  write: Partial<Admission>,
+) {
   const store = {
-    requests: { get: async () => ({ id, state, plan: { digest: "d", changes } }) },
-    audit: { list: async () => [{ digest: "d", outcome: "ok" }] },
+    requests: { get: async () => ({ id, state, plan: { digest: "d", changes, goals } }) },
+    audit: { list: async () => (isRecorded ? [{ digest: "d", outcome: "ok" }] : []) },
     timed: { get: async () => timed },
   };
   const deps = { store, config: { clusters: [] } } as unknown as Parameters<typeof isAdmitted>[0];
@@ -73,4 +76,17 @@ test("the webhook admits the address and port that the server picks for a Servic
   assert.equal(await asked({ ports: [{ port: 80 }] }), true);
   assert.equal(await asked({ ports: [{ port: 80, nodePort: 30_000 }] }), false);
   assert.equal(await asked({ clusterIP: "10.0.0.0" }), false);
+});
+
+test("the webhook admits the withdrawal of a request's own sync, after its audit event, and nothing beside it", async () => {
+  const ended = {
+    state: "superseded",
+    goals: [{ kind: "status", object, judge: "argo-cd-sync", expected: { token: id } }],
+  };
+  const syncing = (value: string) => ({ spec: {}, operation: { info: [{ name: requestAnnotation, value }] } });
+  const write = { claim: `stop-${id}`, before: syncing(id), after: { spec: {} } };
+  assert.equal(await admits(ended, write), true);
+  assert.equal(await admits({ ...ended, isRecorded: false }, write), false);
+  for (const wrong of [{ before: syncing("r-another") }, { after: { spec: { project: "other" } } }, { name: "other" }])
+    assert.equal(await admits(ended, { ...write, ...wrong }), false);
 });

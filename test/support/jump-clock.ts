@@ -4,6 +4,7 @@ import type { Clock } from "../../src/core/ports/clock.ts";
 export class JumpClock implements Clock {
   #ahead = 0;
   readonly #waiting = new Set<() => void>();
+  readonly #lengths = new Map<() => void, number>();
 
   now(): number {
     return Date.now() + this.#ahead;
@@ -14,6 +15,11 @@ export class JumpClock implements Clock {
     for (const look of [...this.#waiting]) look();
   }
 
+  /** Ends the waits of exactly this length without moving the time, so no lease runs out with them. */
+  expire(ms: number): void {
+    for (const [done, length] of [...this.#lengths]) if (length === ms) done();
+  }
+
   wait(ms: number, signal?: AbortSignal): Promise<void> {
     const until = this.now() + ms;
     return new Promise((resolve) => {
@@ -21,6 +27,7 @@ export class JumpClock implements Clock {
       const done = (): void => {
         clearTimeout(timer);
         this.#waiting.delete(look);
+        this.#lengths.delete(done);
         signal?.removeEventListener("abort", done);
         resolve();
       };
@@ -32,6 +39,7 @@ export class JumpClock implements Clock {
       };
       let timer: NodeJS.Timeout | undefined;
       this.#waiting.add(look);
+      this.#lengths.set(done, ms);
       signal?.addEventListener("abort", done, { once: true });
       look();
     });

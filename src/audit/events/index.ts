@@ -13,6 +13,7 @@ import { identityEvents } from "./of-identity.ts";
 import { incidentEvents } from "./of-incidents.ts";
 import { requestEvents } from "./of-requests.ts";
 import { runEvents } from "./of-runs.ts";
+import { terminationEvents } from "./of-terminations.ts";
 import { undoEvents } from "./of-undos.ts";
 import { voteEvents } from "./of-votes.ts";
 import { windowEvents } from "./of-windows.ts";
@@ -24,6 +25,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...incidentEvents,
   ...canaryEvents,
   ...undoEvents,
+  ...terminationEvents,
   ...identityEvents,
   ...requestEvents,
   ...voteEvents,

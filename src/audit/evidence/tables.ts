@@ -35,6 +35,7 @@ const acting: readonly AuditCode[] = [
   "execution.ended",
   "breakglass.used",
   "undo.intended",
+  "termination.intended",
 ];
 const iso = (ms: number): string => new Date(ms).toISOString();
 const detail = (record: AuditRecord | undefined, key: string): string => textAt(record?.details, key);

@@ -11,6 +11,7 @@ import { incidentTellings } from "./of-incidents.ts";
 import { peopleTellings } from "./of-people.ts";
 import { requestTellings } from "./of-requests.ts";
 import { runTellings } from "./of-runs.ts";
+import { terminationTellings } from "./of-terminations.ts";
 import { undoTellings } from "./of-undos.ts";
 import { type Names, saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";
@@ -22,6 +23,7 @@ const tellings: Readonly<Record<AuditCode, Telling>> = {
   ...incidentTellings,
   ...canaryTellings,
   ...undoTellings,
+  ...terminationTellings,
   ...requestTellings,
   ...executionTellings,
   ...peopleTellings,

@@ -6,7 +6,7 @@ import { fullName } from "../../core/kube.ts";
 import { target } from "../../core/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { claimsOf } from "../../kubernetes/gitops/claims.ts";
-import { draft, patchOf, spoken } from "../parts/change.ts";
+import { boundTo, draft, patchOf, spoken } from "../parts/change.ts";
 import { resumeRollout } from "../rollouts/parts/pausing.ts";
 import { patchRollouts } from "../rollouts/parts/plan.ts";
 import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
@@ -54,7 +54,7 @@ export const resume = defineChange({
     }
     const usual = draft({
       title: `Resume the rollout of ${spoken(live.ref)}`,
-      changes: [patchOf(live, { spec: { paused: false } })],
+      changes: [boundTo(patchOf(live, { spec: { paused: false } }), "spec.template")],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       ...templateFacts(live),

@@ -1,11 +1,15 @@
 // `scale`: another number of replicas, by the scale subresource as kubectl does it.
+
 import { defineChange } from "../../core/action.ts";
-import { type JsonObject, numberAt, textAt } from "../../core/json.ts";
+import { digestOf, shortDigest } from "../../core/digest.ts";
+import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube.ts";
 import { target, wholeNumber, wordOf } from "../../core/params.ts";
+import type { Bound } from "../../core/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RiskFact } from "../../core/risk.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claims.ts";
+import { imagesOf } from "../../kubernetes/history.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
 import { draft, mergePatch, spoken } from "../parts/change.ts";
@@ -71,6 +75,7 @@ export const scale = defineChange({
           },
           labels: labelsOf(live.object),
           before: meaningOf(current),
+          ...(now === 0 ? { bound: templateOf(live) } : {}),
         },
       ],
       goals: [{ kind: "replicas", object: live.ref, replicas: args.replicas }],
@@ -86,6 +91,15 @@ export const scale = defineChange({
     });
   },
 });
+
+/** From zero, a scale starts a template that no pod runs. The Scale does not show it. */
+function templateOf({ object }: Workload): Bound {
+  const template = mapAt(object, "spec", "template");
+  return {
+    fields: [],
+    facts: { "pod template": `${imagesOf(template).join(", ")} (${shortDigest(digestOf(template))})` },
+  };
+}
 
 /** Only what is true of this change: more pods disrupt none, and an autoscaler rests while there are no replicas. */
 function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from: number; to: number }) {

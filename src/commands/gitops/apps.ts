@@ -7,13 +7,15 @@ import { message } from "../../core/message.ts";
 import { scope } from "../../core/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { appRow, appTitle } from "../../kubernetes/gitops/app.ts";
+import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { listerOf } from "../backups/parts/list.ts";
-import { clusterOf, type Live, readLive } from "../parts/live.ts";
+import { clusterOf, readLive } from "../parts/live.ts";
+import { readChildren } from "./parts/children.ts";
 import { sourceWords } from "./parts/owners.ts";
-import { type AppList, appParts, listMessage } from "./parts/render.ts";
+import { type AppDetails, type AppList, appParts, listMessage } from "./parts/render.ts";
+import { readWindows } from "./parts/windows.ts";
 
-type Facts = { readonly app: Live; readonly source: string } | { readonly lists: readonly AppList[] };
+type Facts = AppDetails | { readonly lists: readonly AppList[] };
 
 export const apps = defineRead({
   name: "apps",
@@ -29,13 +31,19 @@ export const apps = defineRead({
       summary: "a cluster, a namespace or an app; all if left out",
     }),
   },
-  needs: ["clusters"],
-  async observe({ clusters }, { target }): Promise<Facts | Refusal> {
+  needs: ["clusters", "clock"],
+  async observe({ clusters, clock }, { target }): Promise<Facts | Refusal> {
     if (target.kind === "object") {
       const cluster = clusterOf(clusters, target.object.cluster);
       if (isRefusal(cluster)) return cluster;
       const app = await readLive(clusters, target.object);
-      return isRefusal(app) ? app : { app, source: await sourceWords(cluster, app) };
+      if (isRefusal(app)) return app;
+      const [source, children, windows] = await Promise.all([
+        sourceWords(cluster, app),
+        readChildren(cluster, app),
+        isArgo(app.object) ? readWindows(cluster, app, { now: clock.now(), how: "read" }) : null,
+      ]);
+      return { app, source, children, windows };
     }
     const names = target.kind === "everything" ? clusters.all().map(({ name }) => name) : [target.cluster];
     const namespace = target.kind === "namespace" ? target.namespace : null;
@@ -47,7 +55,7 @@ export const apps = defineRead({
   answer: (facts) =>
     "lists" in facts
       ? listMessage(facts.lists)
-      : message(`${appTitle(facts.app.object)}: ${appRow(facts.app.object).state}`, appParts(facts.app, facts.source)),
+      : message(`${appTitle(facts.app.object)}: ${appRow(facts.app.object).state}`, appParts(facts)),
 });
 
 async function appsIn(cluster: Cluster, namespace: string | null): Promise<readonly AppList[]> {

@@ -63,7 +63,7 @@ export const owner = defineRead({
     const summary = `${fullName(live.ref)} ${top === undefined ? "names no owner" : `belongs to ${top}`}`;
     return message(summary, [
       { kind: "text", text: [bold(summary)] },
-      ...owners.flatMap((one) => ("app" in one ? appParts(one.app, one.source) : [line(`${one.title}: ${one.doubt}`)])),
+      ...owners.flatMap((one) => ("app" in one ? appParts(one) : [line(`${one.title}: ${one.doubt}`)])),
       ...(helm === undefined ? [] : [line(`Its annotations name ${helm}. The next upgrade may undo manual changes.`)]),
       ...(controllers.length === 0 ? [] : [line(`Controlled by ${controllers.join(" → ")}.`)]),
       { kind: "small", text: [`Field managers: ${[...managers].join(", ") || "none"}`] },

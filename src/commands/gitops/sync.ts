@@ -1,23 +1,27 @@
 // `sync`: asks Argo CD or Flux to deploy now, and follows that very sync to its end.
 
 import { defineChange } from "../../core/action.ts";
+import { appKinds } from "../../core/app.ts";
 import { fullName } from "../../core/kube.ts";
 import { flag, flagOf, said } from "../../core/params.ts";
-import { refuse } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
 import { draft } from "../parts/change.ts";
+import { clusterOf } from "../parts/live.ts";
 import {
   appParam,
   appPatch,
   appSpoken,
   asApply,
+  boundToSource,
   deploysNote,
   onApps,
   readApp,
   readLength,
 } from "./parts/app-change.ts";
 import { argoDraft } from "./parts/argo-sync.ts";
+import { readWindows } from "./parts/windows.ts";
 
 export const sync = defineChange({
   name: "sync",
@@ -26,7 +30,10 @@ export const sync = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: onApps("get", "list", "watch", "patch"),
+  access: [
+    ...onApps("get", "list", "watch", "patch"),
+    { group: appKinds.argo.group, resource: "appprojects", verbs: ["get"] },
+  ],
   summary: "Sync an Argo CD or Flux app now",
   examples: ["sync website", "sync website --to 4f2a9c1 for 1h"],
   params: {
@@ -37,10 +44,17 @@ export const sync = defineChange({
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
   },
-  needs: ["clusters"],
-  observe: ({ clusters }, args) => readApp(clusters, args.target),
-  decide: (app, args, asking) => {
-    if (isArgo(app.object)) return argoDraft(app, args, asking);
+  needs: ["clusters", "clock"],
+  async observe({ clusters, clock }, { target }) {
+    const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
+    if (isRefusal(app)) return app;
+    if (isRefusal(cluster)) return cluster;
+    // The time of this look, since the plan is made again right before the write.
+    const when = { now: clock.now(), how: "readToWrite" } as const;
+    return { app, windows: isArgo(app.object) ? await readWindows(cluster, app, when) : null };
+  },
+  decide: ({ app, windows }, args, asking) => {
+    if (windows !== null) return argoDraft({ ...app, windows }, args, asking);
     const name = fullName(app.ref);
     if (args.to !== undefined || args.for !== undefined)
       return refuse(
@@ -55,9 +69,10 @@ export const sync = defineChange({
         `Type \`/ops unsuspend ${name}\``,
       );
     const token = new Date(asking.requestedAt).toISOString();
+    const change = appPatch(app, { metadata: { annotations: { "reconcile.fluxcd.io/requestedAt": token } } });
     return draft({
       title: `Sync ${appSpoken(app)}`,
-      changes: [appPatch(app, { metadata: { annotations: { "reconcile.fluxcd.io/requestedAt": token } } })],
+      changes: [boundToSource(change, app, "sync")],
       goals: [{ kind: "status", object: app.ref, judge: fluxSync.name, expected: { token } }],
       undo: { kind: "none", because: "revert the commit in the source." },
       notes: [deploysNote(app), "Flux applies the revision that it has last fetched."],

@@ -5,8 +5,17 @@ import { fullName } from "../../core/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
 import { draft } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { appParam, appPatch, appSpoken, asApply, deploysNote, fieldPatch, onApps } from "./parts/app-change.ts";
+import {
+  appParam,
+  appPatch,
+  appSpoken,
+  asApply,
+  boundToSource,
+  deploysNote,
+  fieldPatch,
+  onApps,
+  readApp,
+} from "./parts/app-change.ts";
 
 export const unsuspend = defineChange({
   name: "unsuspend",
@@ -20,14 +29,14 @@ export const unsuspend = defineChange({
   examples: ["unsuspend website"],
   params: { target: appParam },
   needs: ["clusters"],
-  observe: ({ clusters }, args) => readLive(clusters, args.target),
+  observe: ({ clusters }, args) => readApp(clusters, args.target),
   decide: (app, _args, { isAhead }) => {
     const name = fullName(app.ref);
     if (!isSuspended(app.object) && isAhead !== true)
       return refuse("already-so", `${appTitle(app.object)} is not suspended.`, `Its state: \`/ops apps ${name}\``);
     return draft({
       title: `End the suspension of ${appSpoken(app)}`,
-      changes: [appPatch(app, fieldPatch(suspension(app.object).field, null))],
+      changes: [boundToSource(appPatch(app, fieldPatch(suspension(app.object).field, null)), app, "automatic sync")],
       goals: [{ kind: "present", object: app.ref }],
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },
       notes: [deploysNote(app), "It deploys what its source holds now, and may revert manual changes."],

@@ -44,6 +44,12 @@ export function statusPatchOf(live: Live, status: JsonObject, unchanged: readonl
   return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };
 }
 
+/** For a call that only sets the object going: a change of these fields after the request needs a new approval. */
+export const boundTo = (change: ObjectChange, ...fields: readonly string[]): ObjectChange => ({
+  ...change,
+  bound: { fields },
+});
+
 export type DraftParts = Pick<Draft, "title" | "changes" | "goals" | "undo"> & Partial<Draft>;
 
 /** A draft with what most verbs leave empty. */

@@ -5,7 +5,7 @@ import { target } from "../../core/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { externalSecretKind, secretNameOf, whyNeverRefreshed } from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
-import { draft, mergePatch, patchOf, spoken } from "../parts/change.ts";
+import { boundTo, draft, mergePatch, patchOf, spoken } from "../parts/change.ts";
 import { readLive } from "../parts/live.ts";
 import { newValuesIn } from "./parts/new-values.ts";
 
@@ -34,7 +34,7 @@ export const refresh = defineChange({
     const change = patchOf(live, { metadata: { annotations: { "force-sync": new Date(requestedAt).toISOString() } } });
     return draft({
       title: `Refresh ${spoken(ref)} from its store`,
-      changes: [{ ...change, call: { ...change.call, contentType: mergePatch } }],
+      changes: [boundTo({ ...change, call: { ...change.call, contentType: mergePatch } }, "spec")],
       goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncOf(object) }],
       verifyWithinMs: 5 * 60_000,
       ...newValuesIn(secretNameOf(object), ref),

@@ -6,7 +6,7 @@ import { target } from "../../core/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
 import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
-import { draft, spoken, statusPatchOf } from "../parts/change.ts";
+import { boundTo, draft, spoken, statusPatchOf } from "../parts/change.ts";
 import { readLive } from "../parts/live.ts";
 import { newValuesIn } from "./parts/new-values.ts";
 
@@ -46,7 +46,7 @@ export const renew = defineChange({
     const others = listAt(object, "status", "conditions").filter((one) => textAt(one, "type") !== "Issuing");
     return draft({
       title: `Renew the certificate ${spoken(ref)}`,
-      changes: [statusPatchOf(live, { conditions: [...others, issuing] })],
+      changes: [boundTo(statusPatchOf(live, { conditions: [...others, issuing] }), "spec")],
       goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceOf(object) }],
       ...newValuesIn(textAt(object, "spec", "secretName"), ref),
     });

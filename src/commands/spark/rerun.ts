@@ -15,7 +15,7 @@ import {
   submissionOf,
 } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { draft, mergePatchWhile, rolloutWithinMs, spoken } from "../parts/change.ts";
+import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../parts/change.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../parts/made-from.ts";
 import { costOf } from "./parts/cost.ts";
 import { asApply, asDelete, goalOf, onApplications, ownersOf, seeState, workIsLost } from "./parts/plan.ts";
@@ -87,7 +87,7 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   return {
     ...{ ref, from, risks: ownersOf(live) },
     title: `${isOver ? "Re-run" : "Stop and re-run"} Spark application ${spoken(ref)}`,
-    changes: [mergePatchWhile(live, { spec }, ["submissionID"])],
+    changes: [boundTo(mergePatchWhile(live, { spec }, ["submissionID"]), "spec")],
     notes: [
       isOver ? "The last run's driver pod is deleted, and its log with it." : workIsLost,
       ...(schedule === "" ? [] : [`The schedule ${schedule} stays as it is.`]),

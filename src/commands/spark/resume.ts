@@ -4,7 +4,7 @@ import { typedName } from "../../core/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { momentAt } from "../../diagnosis/times.ts";
 import { hasEnded, isSchedule, isSuspended, stateOf, submissionOf } from "../../kubernetes/spark/application.ts";
-import { draft, mergePatchWhile, spoken } from "../parts/change.ts";
+import { boundTo, draft, mergePatchWhile, spoken } from "../parts/change.ts";
 import { readLive } from "../parts/live.ts";
 import { asApply, goalOf, notAcknowledged, ownersOf, patchBoth, seeState } from "./parts/plan.ts";
 import { sparkTarget } from "./parts/read.ts";
@@ -33,7 +33,8 @@ export const sparkResume = defineChange({
       );
     if (!isSuspended(object)) return refuse("already-so", `${target} is not suspended.`, seeState(ref));
     const shared = {
-      ...{ changes: [mergePatchWhile(live, { spec: { suspend: false } }, [])], risks: ownersOf(live) },
+      changes: [boundTo(mergePatchWhile(live, { spec: { suspend: false } }, []), "spec")],
+      risks: ownersOf(live),
       undo: { kind: "command", invocation: { verb: "spark suspend", args: { target } }, says: "Suspend it again" },
       alsoDecidedAs: asApply(ref),
     } as const;

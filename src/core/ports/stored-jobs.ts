@@ -12,6 +12,7 @@ export type JobKind =
   | "grant-warn"
   | "grant-end"
   | "timed"
+  | "stop-sync"
   | "freeze-over"
   | "window"
   | "campaign"

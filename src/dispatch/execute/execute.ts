@@ -23,6 +23,7 @@ import { whyStepIsGated } from "../quality/step.ts";
 import { requestEvent } from "../record.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
+import { syncOf } from "../syncs/started.ts";
 import { promiseEnd } from "../timed/record.ts";
 import { carryOut } from "./carry-out.ts";
 import { type Acting, actAs, type Carried, type Executing, type JobOutcome, leaseMs, planAgain } from "./executing.ts";
@@ -151,6 +152,7 @@ async function claimAfterLook(acting: Acting, request: Request): Promise<Request
       decision,
       drift: planDrift(request.plan, plan),
       ...(glass === undefined ? {} : { glass }),
+      ...(syncOf(plan) === null ? {} : { as: requester }),
     },
     {
       byUserId: request.requester.userId,

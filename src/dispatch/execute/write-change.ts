@@ -1,5 +1,6 @@
 // Sends one approved call, guarded by the object as it is now, and compares what was stored with what was approved.
 
+import { boundContent } from "../../changes/bound.ts";
 import { digestOf } from "../../core/digest.ts";
 import { mapAt, textAt } from "../../core/json.ts";
 import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube.ts";
@@ -8,6 +9,7 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { withoutLastOperation } from "../../kubernetes/gitops/operation.ts";
 import { meaningFor } from "../../kubernetes/normalise.ts";
 
 export type WriteResult =
@@ -58,7 +60,7 @@ export async function writeChange(writing: Writing): Promise<WriteResult> {
   if (moved !== null) return { kind: "stale", says: moved };
   const forbids = await writing.whyNotSend();
   if (forbids !== null) return notSent(forbids);
-  const outcome = await cluster.write(change.call, {
+  const outcome = await cluster.write(withoutLastOperation(change), {
     fresh,
     requestId: writing.requestId,
     deadlineMs: writing.deadlineMs,
@@ -185,5 +187,6 @@ function meaningDigest(change: PreviewedChange): string {
     guard,
     fields,
     status: mapAt(change.before, "status"),
+    ...boundContent(change),
   });
 }

@@ -1,4 +1,5 @@
 // What changed between two plans of one request, in lines for those who voted.
+import { boundDifferences } from "../../changes/bound.ts";
 import { changeView } from "../../changes/view.ts";
 import { briefValue } from "../../changes/words.ts";
 import { digestOf } from "../../core/digest.ts";
@@ -36,7 +37,8 @@ function otherwise(before: PlannedChange, after: PlannedChange): readonly string
   const [then, now] = [was.lines(), is.lines()];
   const fields = new Set(now.map(fieldOf));
   const kept = then.filter((line) => !fields.has(fieldOf(line))).map((line) => `would keep ${fieldOf(line)} as it is`);
-  const different = [...now.filter((line) => !then.includes(line)), ...kept];
+  const bound = before.kind === "object" && after.kind === "object" ? boundDifferences(before, after) : [];
+  const different = [...bound, ...now.filter((line) => !then.includes(line)), ...kept];
   const [call, again] = [was.call(), is.call()];
   if (different.length > 0 || call === null || again === null) return different;
   const isSame = digestOf(call.content) === digestOf(again.content);

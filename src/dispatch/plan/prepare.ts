@@ -1,6 +1,7 @@
 // From an invocation to a plan: observe, decide, dry-run, risk facts, digest. Nothing is changed.
 
 import { riskFactsOf } from "../../approvals/risks.ts";
+import { asApproved } from "../../changes/bound.ts";
 import { systemKey } from "../../changes/effect.ts";
 import { changeView, type Identities } from "../../changes/view.ts";
 import type { AnyAction, Asking } from "../../core/action.ts";
@@ -59,7 +60,11 @@ async function planOf(deps: Planning, ports: Ports, input: Preparing): Promise<P
   if (isRefusal(facts)) return facts;
   const draft = action.decide(facts, args, asking);
   if (isRefusal(draft)) return draft;
-  const changes = await previewAll(deps, ports.clusters, draft.changes);
+  const changes = await previewAll(
+    deps,
+    ports.clusters,
+    draft.changes.map((one) => asApproved(one, asking.approved)),
+  );
   if (isRefusal(changes)) return changes;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, asking);
   if (isRefusal(ownerNotes)) return ownerNotes;

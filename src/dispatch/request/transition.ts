@@ -18,6 +18,7 @@ import { followInIncident } from "../incident-record/of-requests.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { wakeJob } from "../procedures/store-run.ts";
 import { followStatement } from "../statements/issue.ts";
+import { stopSyncLater } from "../syncs/started.ts";
 import { followTimed } from "../timed/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
 import { haltIn, haltOver } from "./on-hold.ts";
@@ -110,6 +111,7 @@ async function stepStored(
       throw new Error(`request ${id} changed within its own transaction`);
     await followRequest(deps, tx, next.request);
     await followTimed(deps, tx, next.request);
+    await stopSyncLater(tx, next.request, context.now);
     const { under } = request;
     if (under?.run !== undefined && isOver(next.request))
       await tx.jobs.put(wakeJob({ id: under.run, request: under.request }, id, context.now));

@@ -1,13 +1,17 @@
-// What an app deploys, and where.
-import type { Deployed } from "../../core/app.ts";
+// What an app deploys, and where: by itself, and through the apps that it deploys.
+import { appKinds, type Deployed } from "../../core/app.ts";
+import { canonicalJson } from "../../core/digest.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
 import type { Locator } from "../../core/kube.ts";
+import { oneLine } from "../../core/one-line.ts";
 import { isArgo } from "./app.ts";
 
 /** With more objects the policy is asked about their namespaces. */
 const mostObjects = 100;
 
 const kindWord = (kind: string, group: string): string => `${kind.toLowerCase()}${group && `.${group}`}`;
+
+const isSet = (app: JsonObject): boolean => app.kind === "ApplicationSet";
 
 export function isRemote(app: JsonObject): boolean {
   if (!isArgo(app)) return at(app, "spec", "kubeConfig") !== undefined;
@@ -16,15 +20,16 @@ export function isRemote(app: JsonObject): boolean {
 }
 
 function inventory(app: JsonObject): readonly Deployed[] {
-  const entries = isArgo(app)
-    ? listAt(app, "status", "resources").map((one) =>
-        ["namespace", "name", "group", "kind"].map((key) => textAt(one, key)),
-      )
-    : // Flux writes a colon in a name as two underscores. The core group is empty, which looks the same.
-      listAt(app, "status", "inventory", "entries").map((one) => {
-        const parts = textAt(one, "id").split("_");
-        return [parts[0], parts.slice(1, -2).join("_").replaceAll("__", ":"), ...parts.slice(-2)];
-      });
+  const entries =
+    isArgo(app) || isSet(app)
+      ? listAt(app, "status", "resources").map((one) =>
+          ["namespace", "name", "group", "kind"].map((key) => textAt(one, key)),
+        )
+      : // Flux writes a colon in a name as two underscores. The core group is empty, which looks the same.
+        listAt(app, "status", "inventory", "entries").map((one) => {
+          const parts = textAt(one, "id").split("_");
+          return [parts[0], parts.slice(1, -2).join("_").replaceAll("__", ":"), ...parts.slice(-2)];
+        });
   return entries.map(([namespace, name = "", group = "", kind = ""]) => ({
     namespace: namespace || null,
     kind: kindWord(kind, group),
@@ -58,7 +63,74 @@ export function deployedBy(app: JsonObject, reach: "listed" | "anything" = "list
   }));
 }
 
-export function destinationWords(app: JsonObject): string {
-  const names = new Set(deployedBy(app).map(({ namespace }) => namespace ?? "the whole cluster"));
-  return `${[...names].sort().join(", ")}${isRemote(app) ? " (in another cluster)" : ""}`;
+export interface ChildName {
+  readonly group: string;
+  readonly kind: string;
+  readonly namespace: string | null;
+  readonly name: string;
+}
+
+const childKinds = [
+  { group: appKinds.argo.group, kind: "Application" },
+  { group: appKinds.argo.group, kind: "ApplicationSet" },
+  { group: appKinds.kustomization.group, kind: "Kustomization" },
+  { group: appKinds.helmRelease.group, kind: "HelmRelease" },
+];
+
+/** The listed objects that deploy further ones. */
+export const childrenOf = (app: JsonObject): readonly ChildName[] =>
+  inventory(app).flatMap(({ kind: word, namespace, name }) =>
+    childKinds.filter(({ kind, group }) => kindWord(kind, group) === word).map((one) => ({ ...one, namespace, name })),
+  );
+
+/** The apps below an app, at any depth. */
+export interface Children {
+  readonly apps: readonly JsonObject[];
+  /** Names of those that are missing, forbidden or in another cluster. They may deploy anywhere. */
+  readonly unread: readonly string[];
+}
+
+const anywhere: Deployed = { namespace: null, kind: "", name: "", isRemote: true };
+
+export function deployedThrough({ apps, unread }: Children): readonly Deployed[] {
+  const all = [...apps.flatMap(reachOfChild), ...(unread.length > 0 ? [anywhere] : [])];
+  return [...new Map(all.map((one) => [canonicalJson({ ...one }), one])).values()];
+}
+
+/** The parent's sync may change the child's source, so whole namespaces count. A ClusterRole does not stand for the whole cluster. */
+function reachOfChild(app: JsonObject): readonly Deployed[] {
+  if (isSet(app)) return reachOfSet(app);
+  const namespaces = deployedBy(app, "anything");
+  const unscoped = inventory(app).filter(({ namespace }) => namespace === null);
+  if (isRemote(app) || unscoped.length === 0 || unscoped.length > mostObjects) return namespaces;
+  return [...namespaces.filter(({ namespace }) => namespace !== null), ...unscoped];
+}
+
+/** For the apps that it has yet to generate. A generator or a patch may override the template. */
+function reachOfSet(set: JsonObject): readonly Deployed[] {
+  const { template, templatePatch, generators = [] } = mapAt(set, "spec");
+  if (templatePatch !== undefined || /"destination":\{"/.test(JSON.stringify(generators))) return [anywhere];
+  const destination = mapAt(template, "spec", "destination");
+  const isTemplated = textAt(destination, "namespace").includes("{{");
+  return deployedBy({
+    kind: "Application",
+    spec: { destination: isTemplated ? { ...destination, namespace: "" } : destination },
+  });
+}
+
+const namespacesOf = (deployed: readonly Deployed[]): string =>
+  [...new Set(deployed.map(({ namespace }) => namespace ?? "the whole cluster"))].sort().join(", ");
+
+export const destinationWords = (app: JsonObject): string =>
+  `${namespacesOf(deployedBy(app))}${isRemote(app) ? " (in another cluster)" : ""}`;
+
+/** Empty for an app without children. */
+export function formatChildren({ apps, unread }: Children): string {
+  const known = deployedThrough({ apps, unread: [] });
+  const more = unread.length > 1 ? ` and ${unread.length - 1} more` : "";
+  const remote = known.some((one) => one.isRemote) ? " (also in other clusters)" : "";
+  return [
+    ...(known.length === 0 ? [] : [`The apps below it deploy to ${oneLine(namespacesOf(known), 400)}${remote}.`]),
+    ...(unread.length === 0 ? [] : [`${unread[0]}${more} can't be read, so it counts as deploying anywhere.`]),
+  ].join(" ");
 }

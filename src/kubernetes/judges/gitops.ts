@@ -2,6 +2,7 @@
 
 import { listAt, mapAt, textAt } from "../../core/json.ts";
 import { appRow, safeLine } from "../gitops/app.ts";
+import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
 
@@ -12,6 +13,9 @@ const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
   total: 1,
 });
 
+/** The controller takes the first pass of any sync for an automatic one. So it also reports a block where manual syncs are allowed. */
+export const blockedWithinMs = 2 * 60_000;
+
 export const argoSync: Judge = {
   name: "argo-cd-sync",
   read(app, { token }) {
@@ -20,6 +24,8 @@ export const argoSync: Judge = {
       return status("running", "Argo CD has not reported on this sync.");
     const said = safeLine(textAt(state, "message"));
     if (state.phase === "Failed" || state.phase === "Error") return status("failed", `The sync failed: ${said}`);
+    if (state.phase === "Running" && isBlockedByWindow(state))
+      return { ...status("running", `${said}.`), patience: { ms: blockedWithinMs, says: `${said}.` } };
     if (state.phase !== "Succeeded") return status("running", `Argo CD is syncing. ${said}`.trim());
     // Until Argo CD compares again, the health is that of the revision before.
     const isFresh = Date.parse(textAt(app, "status", "reconciledAt")) >= Date.parse(textAt(state, "finishedAt"));

@@ -9,12 +9,19 @@ import type { Invocation, ObjectChange } from "../../../core/plan.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { PlannedEnd } from "../../../core/timed.ts";
-import { appTitle, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { appTitle, isArgo, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { controllerOf } from "../../../kubernetes/gitops/claims.ts";
-import { deployedBy, destinationWords } from "../../../kubernetes/gitops/deployed.ts";
+import {
+  type Children,
+  deployedBy,
+  deployedThrough,
+  destinationWords,
+  formatChildren,
+} from "../../../kubernetes/gitops/deployed.ts";
 import { mergePatch, patchOf } from "../../parts/change.ts";
-import { type Live, readLive } from "../../parts/live.ts";
-import { readIfPossible } from "./owners.ts";
+import { clusterOf, type Live, readLive } from "../../parts/live.ts";
+import { readChildren } from "./children.ts";
+import { readIfPossible, sourceWords } from "./owners.ts";
 
 export const appParam = target({
   kinds: appResources,
@@ -36,28 +43,46 @@ export function readLength(text: string): number | Refusal {
 export interface App extends Live {
   /** The ApplicationSet that generates it, if the person can read that. */
   readonly generator: Live | null;
+  readonly children: Children;
+  /** Of a Flux app, whose repository and branch stand in another object. */
+  readonly source: string | null;
 }
 
 export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App | Refusal> {
   const live = await readLive(clusters, ref);
   if (isRefusal(live)) return live;
-  const [cluster, parent] = [clusters.get(ref.cluster), controllerOf(live.object)];
-  const kind = "ApplicationSet";
-  if (cluster === null || textAt(parent, "kind") !== kind) return { ...live, generator: null };
-  return {
-    ...live,
-    generator: await readIfPossible(cluster, {
-      group: ref.kind.group,
-      kind,
-      namespace: ref.namespace,
-      name: textAt(parent, "name"),
-    }),
-  };
+  const cluster = clusterOf(clusters, ref.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const [parent, kind] = [controllerOf(live.object), "ApplicationSet"];
+  const set = { group: ref.kind.group, kind, namespace: ref.namespace, name: textAt(parent, "name") };
+  const [generator, children, source] = await Promise.all([
+    textAt(parent, "kind") === kind ? readIfPossible(cluster, set) : null,
+    readChildren(cluster, live),
+    isArgo(live.object) ? null : sourceWords(cluster, live),
+  ]);
+  return { ...live, generator, children, source };
 }
 
-export function appPatch(app: Live, body: JsonObject, deploys = deployedBy(app.object)): ObjectChange {
+export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.object)): ObjectChange {
   const change = patchOf(app, body);
-  return { ...change, call: { ...change.call, contentType: mergePatch }, deploys };
+  const call = { ...change.call, contentType: mergePatch };
+  return { ...change, call, deploys: [...deploys, ...deployedThrough(app.children)] };
+}
+
+/** An automatic sync that is suspended or resumed meanwhile does not change what one sync deploys. */
+const argoSyncFields = [
+  ...["project", "source", "sources", "sourceHydrator", "destination", "ignoreDifferences"],
+  "syncPolicy.managedNamespaceMetadata",
+].map((field) => `spec.${field}`);
+
+/** The approval holds for what the app deploys and where, as that was at the request. */
+export function boundToSource(
+  change: ObjectChange,
+  { object, source }: App,
+  starts: "sync" | "automatic sync",
+): ObjectChange {
+  const fields = isArgo(object) && starts === "sync" ? argoSyncFields : ["spec"];
+  return { ...change, bound: { fields, ...(source === null ? {} : { facts: { source } }) } };
 }
 
 export const fieldPatch = (path: readonly string[], value: Json): JsonObject =>
@@ -68,12 +93,16 @@ export const asApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { 
 
 export const appSpoken = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;
 
-export const deploysNote = ({ object }: Live): string => `It deploys to ${destinationWords(object)}.`;
+export const deploysNote = ({ object, children }: App): string =>
+  `It deploys to ${destinationWords(object)}. ${formatChildren(children)}`.trim();
 
 export const endNote = ({ afterMs }: PlannedEnd): string =>
   `After ${durationText(afterMs)} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
 
-export function suspendFor({ object, ref, generator }: App, afterMs: number): PlannedEnd | Refusal {
+export function suspendFor(
+  { object, ref, generator }: Live & Pick<App, "generator">,
+  afterMs: number,
+): PlannedEnd | Refusal {
   if (isSuspended(object))
     return refuse(
       "already-so",

@@ -10,7 +10,18 @@ import { appTitle, isSyncing, shortRevision, syncsByItself } from "../../../kube
 import { deployedBy, destinationWords } from "../../../kubernetes/gitops/deployed.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
 import { draft } from "../../parts/change.ts";
-import { type App, appPatch, appSpoken, asApply, deploysNote, endNote, fieldPatch, suspendFor } from "./app-change.ts";
+import {
+  type App,
+  appPatch,
+  appSpoken,
+  asApply,
+  boundToSource,
+  deploysNote,
+  endNote,
+  fieldPatch,
+  suspendFor,
+} from "./app-change.ts";
+import { formatWindows, type Windows } from "./windows.ts";
 
 interface Wanted {
   readonly to: string | undefined;
@@ -23,12 +34,18 @@ export const syncedRevisions = (app: JsonObject): readonly string[] =>
     .map((one) => textAt(one, "revision"))
     .filter((one) => one !== "");
 
-export function argoDraft(app: App, wanted: Wanted, asking: Asking): Draft | Refusal {
+export function argoDraft(app: App & { readonly windows: Windows }, wanted: Wanted, asking: Asking): Draft | Refusal {
   const { object, ref } = app;
   const name = fullName(ref);
   // The patch would replace a waiting operation.
   if (isSyncing(object) && asking.isAhead !== true)
     return refuse("already-so", `${appTitle(object)} is already syncing.`, `Follow it: \`/ops apps ${name}\``);
+  if (app.windows.allows === "none" && asking.isAhead !== true)
+    return refuse(
+      "sync-window",
+      `${appTitle(object)} can't sync. ${formatWindows(app.windows)}`,
+      `Try again when the window allows it, or have manualSync set on the window. See: \`/ops apps ${name}\``,
+    );
   const revisions = wanted.to === undefined ? comparedRevisions(app) : chosenRevision(app, wanted.to);
   if (isRefusal(revisions)) return revisions;
   const [revision = ""] = revisions;
@@ -50,7 +67,7 @@ export function argoDraft(app: App, wanted: Wanted, asking: Asking): Draft | Ref
   const says = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
     title: `Sync ${appSpoken(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${durationText(end.afterMs)}`}`,
-    changes: [appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed"))],
+    changes: [boundToSource(appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed")), app, "sync")],
     goals: [
       { kind: "status", object: ref, judge: argoSync.name, expected: { token, deploysTo: destinationWords(object) } },
     ],
@@ -58,8 +75,10 @@ export function argoDraft(app: App, wanted: Wanted, asking: Asking): Draft | Ref
     notes: [
       deploysNote(app),
       "All of its objects are synced, and its hooks run. Nothing is pruned.",
+      "If this request ends before the sync does, the bot terminates the sync.",
       ...(end === null ? [] : [endNote(end)]),
     ],
+    ...(app.windows.allows === "all" ? {} : { highlights: [`Sync windows: ${formatWindows(app.windows)}`] }),
     alsoDecidedAs: [asApply(app), ...alsoAs],
     risks: isOther ? [{ kind: "gitops-owns", level: "high", says, object: name }] : [],
     ...(end && { end }),
@@ -68,7 +87,8 @@ export function argoDraft(app: App, wanted: Wanted, asking: Asking): Draft | Ref
 
 /** A rule can name a workload by the argument of its rollback. */
 function asRollbacks(app: App): readonly Invocation[] {
-  const workloads = deployedBy(app.object)
+  const workloads = [app.object, ...app.children.apps]
+    .flatMap((one) => deployedBy(one))
     .filter(({ kind }) => kind.endsWith(".apps") || kind === "rollout.argoproj.io")
     .map(({ namespace, kind, name }) => `${app.ref.cluster}:${namespace}/${kind.replace(".", "s.")}/${name}`);
   return (workloads.length === 0 ? [exactName(app.ref)] : workloads).map((target) => ({

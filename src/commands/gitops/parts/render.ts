@@ -1,4 +1,5 @@
 // Apps as people read them: a list with the worst first, and the facts of one.
+
 import { type AppRow, appStates } from "../../../core/app.ts";
 import { type JsonObject, textAt } from "../../../core/json.ts";
 import { fullName, type Locator } from "../../../core/kube.ts";
@@ -12,9 +13,10 @@ import {
   shortRevision,
   syncsByItself,
 } from "../../../kubernetes/gitops/app.ts";
-import { destinationWords } from "../../../kubernetes/gitops/deployed.ts";
+import { type Children, destinationWords, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
 import type { Live } from "../../parts/live.ts";
 import { syncedRevisions } from "./argo-sync.ts";
+import { formatWindows, type Windows } from "./windows.ts";
 
 export interface AppList {
   readonly of: Pick<Locator, "cluster" | "kind"> | null;
@@ -62,11 +64,20 @@ function driftWords(app: JsonObject): string {
   return corrects ? `are reverted every ${textAt(app, "spec", "interval")}` : "stay until the next upgrade";
 }
 
-export function appParts({ object, ref }: Live, source: string): readonly Part[] {
+export interface AppDetails {
+  readonly app: Live;
+  readonly source: string;
+  readonly children?: Children;
+  readonly windows?: Windows | null;
+}
+
+export function appParts({ app: { object, ref }, source, children, windows }: AppDetails): readonly Part[] {
   const comparedAt = Date.parse(textAt(object, "status", "reconciledAt"));
   const facts = {
     Source: source,
     "Deploys to": destinationWords(object),
+    "Child apps": children ? formatChildren(children) : "",
+    "Sync windows": windows ? formatWindows(windows) : "",
     "Manual changes": driftWords(object),
     "Last syncs, newest first": shortRevision(syncedRevisions(object).slice(-10).reverse().join(", ")),
     "Last compared": Number.isNaN(comparedAt) ? "" : time(comparedAt),

@@ -5,7 +5,7 @@ import { fullName } from "../../../core/kube.ts";
 import type { Draft, ObjectChange } from "../../../core/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
-import { patchOf } from "../../parts/change.ts";
+import { boundTo, patchOf } from "../../parts/change.ts";
 import type { Live } from "../../parts/live.ts";
 import { annotationOf, shortName } from "./dataset.ts";
 
@@ -39,8 +39,13 @@ export interface Edit {
 }
 
 export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goals" | "risks"> {
-  const changeOf = ({ live, annotations, suspend }: Edit): ObjectChange =>
-    patchOf(live, { metadata: { annotations }, ...(suspend === undefined ? {} : { spec: { suspend } }) });
+  const changeOf = ({ live, annotations, suspend }: Edit): ObjectChange => {
+    const change = patchOf(live, {
+      metadata: { annotations },
+      ...(suspend === undefined ? {} : { spec: { suspend } }),
+    });
+    return suspend === false ? boundTo(change, "spec.jobTemplate", "spec.schedule") : change;
+  };
   const alone = { autoscalers: [], disruptionBudgets: [] };
   return {
     changes: edits.map(changeOf),

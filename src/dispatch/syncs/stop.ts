@@ -1,0 +1,91 @@
+// Stops the Argo CD sync of a request that has ended. Left alone, it would deploy later, when nobody expects it.
+// Like the undo of a timed change, it asks no policy, and neither a halt nor a freeze holds it back.
+
+import { mergePatch } from "../../commands/parts/change.ts";
+import { clusterOf } from "../../commands/parts/live.ts";
+import { type JsonObject, textAt } from "../../core/json.ts";
+import { type Call, fieldManager, type ObjectRef, pathOf } from "../../core/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Job } from "../../core/ports/stored-jobs.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Request } from "../../core/request.ts";
+import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
+import { requesterOf, whyAnother } from "../decide/requester.ts";
+import type { Deps } from "../deps.ts";
+import { viewFor, writeDeadlineMs } from "../execute/executing.ts";
+import { fence } from "../execute/look-up.ts";
+import { hasIntent, recordDelay, recordEnd, recordIntent, type Stopping } from "./record.ts";
+import { stopClaim, syncOf } from "./started.ts";
+
+const pollMs = 3_000;
+const recheckMs = 15_000;
+const slowPollMs = 60_000;
+/** After this long, people are told that the sync has not stopped, and the job comes less often. */
+const expectedWithinMs = 2 * 60_000;
+/** A controller that writes the status in between makes a write stale. */
+const maxAttempts = 5;
+
+/** It comes again until a read shows that the sync is over. Doing it twice stops it once. */
+export async function stopSync(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
+  const request = await deps.store.requests.get(job.request);
+  const sync = request && syncOf(request.plan);
+  if (request === null || sync === null) return undefined;
+  const stopping = { request, ...sync };
+  const result = await tryToStop(deps, stopping);
+  const isLate = deps.clock.now() - (request.endedAt ?? 0) >= expectedWithinMs;
+  if (result === "over") return undefined;
+  // A controller that had the operation in hand finishes its pass, and then writes its state back.
+  if (result === "stopped") return isLate ? undefined : { againAt: deps.clock.now() + recheckMs };
+  if (result !== "under-way") await recordDelay(deps, stopping, result.message);
+  else if (isLate) await recordDelay(deps, stopping, "Argo CD has not confirmed the termination.");
+  return { againAt: deps.clock.now() + (isLate ? slowPollMs : pollMs) };
+}
+
+/** `over`: it ended without the bot. After a write, the next poll reads the result. */
+async function tryToStop(deps: Deps, stopping: Stopping): Promise<"over" | "stopped" | "under-way" | Refusal> {
+  const { request, object, token } = stopping;
+  const cluster = await clusterAs(deps, request, object);
+  if (isRefusal(cluster)) return cluster;
+  for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
+    const fresh = await cluster.readToWrite(object);
+    if (isRefusal(fresh)) return fresh;
+    const isSame = fresh !== null && textAt(fresh, "metadata", "uid") === object.uid;
+    const step = nextStopStep(isSame ? fresh : {}, token, deps.clock.now());
+    if (step.kind === "terminating") return "under-way";
+    if (step.kind === "over") {
+      // The call may still be on its way. A new version of the object keeps it from landing.
+      const fenced = isSame && mayLandLate(request) && (await fence(cluster, { change: { object }, fresh, request }));
+      if (fenced && fenced.kind === "refused") return fenced.refusal;
+      if (fenced && fenced.kind !== "written") continue;
+      await recordEnd(deps, stopping, step.phase);
+      return (await hasIntent(deps, stopping)) ? "stopped" : "over";
+    }
+    await recordIntent(deps, stopping, step.kind);
+    const options = { fresh, requestId: stopClaim(request.id), deadlineMs: writeDeadlineMs };
+    const sent = await cluster.write(callOf(object, step.patch), options);
+    if (sent.kind === "refused") return sent.refusal;
+    if (sent.kind !== "stale") break;
+  }
+  return "under-way";
+}
+
+const mayLandLate = ({ execution }: Request): boolean =>
+  execution?.steps.some(({ state }) => state === "intended" || state === "unknown") === true;
+
+const callOf = (object: ObjectRef, body: JsonObject): Call => ({
+  method: "PATCH",
+  path: pathOf(object),
+  query: { fieldManager, fieldValidation: "Strict" },
+  contentType: mergePatch,
+  body,
+  guard: "body-metadata",
+});
+
+/** With the rights that started the sync. They outlast the requester's membership and sign-in. */
+async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): Promise<Cluster | Refusal> {
+  const stored = request.execution?.as;
+  const person = stored ?? (await requesterOf(deps, request));
+  if (isRefusal(person)) return person;
+  const another = stored === undefined ? whyAnother(request.requester, person) : null;
+  return another ?? clusterOf(viewFor(deps.clusters, person, request.plan.verb), cluster);
+}

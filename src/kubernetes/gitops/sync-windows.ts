@@ -1,0 +1,84 @@
+// Whether the sync windows of an AppProject allow a sync now. It follows `SyncWindows` in Argo CD's pkg/apis/application/v1alpha1/types.go.
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { oneLine } from "../../core/one-line.ts";
+import { isZone, shownAt } from "../../core/zone.ts";
+import { isValidSchedule, nextStart } from "./argo-cron.ts";
+import { matchesGlob } from "./argo-glob.ts";
+
+export interface WindowVerdict {
+  /** Which syncs may run now. */
+  readonly allows: "all" | "manual" | "none";
+  /** A clause that names the deciding windows; empty where none applies to the app. */
+  readonly because: string;
+}
+
+export function checkSyncWindows(project: JsonObject, app: JsonObject, now: number): WindowVerdict {
+  const windows = listAt(project, "spec", "syncWindows").filter((one) => appliesTo(one, app));
+  const invalid = windows.filter((one) => durationOf(one) === null || !isValidSchedule(scheduleOf(one).cron));
+  if (invalid.length > 0) return { allows: "none", because: `Argo CD can't parse ${formatWindows(invalid)}` };
+  const [denies = [], allows = []] = ["deny", "allow"].map((kind) =>
+    windows.filter((one) => textAt(one, "kind") === kind),
+  );
+  const denying = denies.filter((one) => isActive(one, now));
+  if (denying.length > 0) return blockedBy(denying, `it is inside ${formatWindows(denying)}`);
+  const allowing = allows.filter((one) => isActive(one, now));
+  if (allowing.length > 0) return { allows: "all", because: `it is inside ${formatWindows(allowing)}` };
+  if (allows.length > 0) return blockedBy(allows, `it is outside ${formatWindows(allows)}`);
+  return { allows: "all", because: denies.length === 0 ? "" : `it is outside ${formatWindows(denies)}` };
+}
+
+const blockedBy = (windows: readonly Json[], because: string): WindowVerdict => ({
+  allows: windows.every((one) => at(one, "manualSync") === true) ? "manual" : "none",
+  because,
+});
+
+function appliesTo(window: Json, app: JsonObject): boolean {
+  const destination = (key: string) => textAt(app, "spec", "destination", key);
+  const names = {
+    applications: [textAt(app, "metadata", "name")],
+    clusters: [destination("name"), destination("server")].filter((one) => one !== ""),
+    namespaces: [destination("namespace")],
+  };
+  const matches = Object.entries(names)
+    .filter(([key]) => listAt(window, key).length > 0)
+    .map(([key, values]) => listAt(window, key).some((glob) => values.some((one) => matchesGlob(textAt(glob), one))));
+  return matches.includes(true) && !(at(window, "andOperator") === true && matches.includes(false));
+}
+
+function scheduleOf(window: Json): { readonly cron: string; readonly zone: string } {
+  const text = textAt(window, "schedule");
+  const [prefix = "", zone = ""] = /^(?:CRON_)?TZ=(\S+) /.exec(text) ?? [];
+  return { cron: text.slice(prefix.length), zone };
+}
+
+/** Argo CD shifts the clock by the zone's offset of this moment, also across a change of the clocks. An unknown zone is UTC. */
+function isActive(window: Json, now: number): boolean {
+  const { cron, zone } = scheduleOf(window);
+  const offsetOf = (name: string) => (name !== "" && isZone(name) ? shownAt(now, name) - shownAt(now, "UTC") : 0);
+  const local = now + offsetOf(textAt(window, "timeZone")) + offsetOf(zone);
+  // For a date that never comes, Argo CD gets Go's zero time and takes the window for active.
+  return (nextStart(cron, local - (durationOf(window) ?? 0)) ?? Number.NEGATIVE_INFINITY) < local;
+}
+
+const unitMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 3.6e6 };
+
+/** Go's time.ParseDuration, in ms. It knows no days. */
+function durationOf(window: Json): number | null {
+  const [, sign, text = ""] = /^([+-]?)(.{1,64})$/.exec(textAt(window, "duration")) ?? [];
+  if (text === "0") return 0;
+  const parts = [...text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/gy)];
+  if (text === "" || parts.map(([part]) => part).join("") !== text) return null;
+  const ms = parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (unitMs[unit] ?? 0), 0);
+  return sign === "-" ? -ms : ms;
+}
+
+const maxNamed = 3;
+
+function formatWindows(windows: readonly Json[]): string {
+  const named = windows.slice(0, maxNamed).map((one) => {
+    const said = (key: string) => oneLine(textAt(one, key), 80);
+    const about = [said("timeZone") || "UTC", said("description")].filter((text) => text !== "").join(", ");
+    return `the ${said("kind")} window “${said("schedule")}” for ${said("duration")} (${about})`;
+  });
+  return [...named, ...(windows.length > maxNamed ? [`${windows.length - maxNamed} more`] : [])].join(" and ");
+}

@@ -1,0 +1,265 @@
+// What `sync` promises against Argo CD's application controller: the real one and the demo's fake.
+
+import assert from "node:assert/strict";
+import type { TestContext } from "node:test";
+import { appRights, website } from "../../demo/gitops/seed.ts";
+import type { Message } from "../../demo/slack/records.ts";
+import { rolloutWithinMs } from "../../src/commands/parts/change.ts";
+import { at, type JsonObject, mapAt, textAt } from "../../src/core/json.ts";
+import { blockedWithinMs } from "../../src/kubernetes/judges/gitops.ts";
+import { until } from "../cluster/until.ts";
+import { becomes } from "../support/gitops-story.ts";
+import type { JumpClock } from "../support/jump-clock.ts";
+import { leap } from "../support/procedures.ts";
+import { approve, ask, cardOf, cardSays, carriedOut, idOf, tell, wordsOf } from "../support/talk.ts";
+import { ana, ben, type Place } from "../support/town.ts";
+
+export interface ArgoBed {
+  readonly place: Place;
+  readonly clock: JumpClock;
+  /** Its folder apps/website has the Deployment at v1.0.0 in the first commit and at v1.1.0 in the second. */
+  readonly repoURL: string;
+  readonly revisions: readonly string[];
+  put(object: JsonObject): unknown;
+  /** A merge patch of an object in argocd. */
+  edit(kind: string, name: string, patch: JsonObject): unknown;
+  get(kind: string, namespace: string, name: string): Promise<JsonObject>;
+  startController(): Promise<{ stop(): Promise<void> }>;
+  /** Stops the bot, runs `meanwhile`, and starts it again. */
+  restartBot(meanwhile: () => unknown): Promise<unknown>;
+  /** Whether Ana has signed in. */
+  setLinked(isLinked: boolean): void;
+}
+
+const project = (name: string) => ({
+  apiVersion: website.apiVersion,
+  kind: "AppProject",
+  metadata: { name, namespace: "argocd" },
+  spec: { sourceRepos: ["*"], destinations: [{ server: "*", namespace: "*" }] },
+});
+
+const always = {
+  kind: "deny",
+  schedule: "* * * * *",
+  duration: "1h",
+  namespaces: ["market*"],
+  description: "stocktaking",
+};
+
+/** People read applications, but no project. */
+export const appReaders = (group: string) =>
+  JSON.parse(JSON.stringify(appRights(group, ["get", "list"])).replace('"appprojects",', ""));
+
+/** A sync may read the project `default` alone. For the other one, the rights are those of an earlier release. */
+export const onlyDefaultProject = (role: object) =>
+  JSON.parse(
+    JSON.stringify(role).replaceAll(
+      '"resources":["appprojects"]',
+      '"resources":["appprojects"],"resourceNames":["default"]',
+    ),
+  );
+
+export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> {
+  const { place, clock, repoURL } = bed;
+  const [first = "", last = ""] = bed.revisions;
+  const app = () => bed.get("Application", "argocd", "website");
+  const editApp = (patch: JsonObject) => bed.edit("Application", "website", patch);
+  const setWindows = (name: string, ...syncWindows: JsonObject[]) =>
+    bed.edit("AppProject", name, { spec: { syncWindows } });
+  const image = async () =>
+    textAt(await bed.get("Deployment", "marketing", "website"), "spec", "template", "spec", "containers", 0, "image");
+  const appWhere = (what: string, holds: (app: JsonObject, state: JsonObject) => boolean) =>
+    until({ what, withinMs: 60_000 }, async () => {
+      const now = await app();
+      return holds(now, mapAt(now, "status", "operationState")) ? now : undefined;
+    });
+  const idle = () =>
+    appWhere("no operation", (now, { phase }) => !now.operation && phase !== "Running" && phase !== "Terminating");
+  // A controller that has just started may fail its first pass.
+  const retry = { limit: 10, backoff: { duration: "2s", factor: 1 } };
+  const syncByHand = async (sync: JsonObject) => {
+    await editApp({ operation: { sync, retry }, status: { operationState: null } });
+    await appWhere("a sync by hand", (now, { phase }) => !now.operation && phase === "Succeeded");
+  };
+  const compared = () => appWhere("a comparison", (now) => textAt(now, "status", "sync", "revision") === last);
+  const said = (card: Message) =>
+    place.slack
+      .messages(card.channel)
+      .filter(({ ts }) => ts >= card.ts)
+      .map(wordsOf)
+      .join("\n");
+  const startSync = async (command: string): Promise<Message> => {
+    const card = await ask(place, ana, command);
+    await approve(place, ben, card);
+    await becomes("the sync is followed", () => said(card), /Argo CD (has not reported|is syncing)/);
+    return card;
+  };
+  const stopped = (card: Message) =>
+    becomes(
+      "the stop is told",
+      () => place.slack.messages("#general").map(wordsOf).join("\n"),
+      new RegExp(`is stopped, and will not run later.*${idOf(card)}`),
+    );
+
+  for (const name of ["default", "hidden"]) await bed.put(project(name));
+  const spec = { ...website.spec, source: { ...website.spec.source, repoURL }, syncPolicy: {} };
+  await bed.put({ ...website, spec });
+  let controller = await bed.startController();
+  t.after(() => controller.stop());
+  await compared();
+  /** Each case starts at the last commit, whatever the case before it left. */
+  const check = (name: string, run: () => Promise<void>) =>
+    t.test(name, async () => {
+      for (const one of ["default", "hidden"]) await setWindows(one);
+      await editApp({ spec: { ...spec, syncPolicy: null } });
+      await syncByHand({ revision: last });
+      await compared();
+      await run();
+    });
+
+  await check(
+    "Guarantee (delivery): A sync inherits neither pruning nor a choice of objects from the last one",
+    async () => {
+      await syncByHand({ revision: last, prune: true, resources: [{ kind: "ConfigMap", name: "settings" }] });
+      await carriedOut(place, ana, `sync website --to ${first}`);
+      assert.match(await image(), /v1\.0\.0/);
+      const { prune, resources } = mapAt(await app(), "status", "operationState", "operation", "sync");
+      assert.deepEqual([prune, resources], [undefined, undefined]);
+    },
+  );
+
+  await check(
+    "Guarantee (delivery): A sync window refuses a sync before the approval and again before the write",
+    async () => {
+      const card = await ask(place, ana, `sync website --to ${first}`);
+      await setWindows("default", always);
+      const named = /AppProject argocd\/default blocks all syncs now: it is inside the deny window .*stocktaking/;
+      assert.match(await tell(place, ana, "sync website"), named);
+      assert.match(
+        await tell(place, ana, "apps website"),
+        /Sync windows.*You may not read AppProject argocd\/default/s,
+      );
+      await approve(place, ben, card);
+      await becomes("it is refused", () => said(card), /Nothing was changed.*deny window/);
+      assert.equal(at(await app(), "status", "operationState", "operation", "info"), undefined);
+
+      await setWindows("default", { ...always, manualSync: true });
+      assert.match(await carriedOut(place, ana, `sync website --to ${first}`), /allows only manual syncs/);
+      assert.match(await image(), /v1\.0\.0/);
+    },
+  );
+
+  await check(
+    "Guarantee (delivery): A sync that an unseen window holds back is withdrawn, and does not deploy when it opens",
+    async () => {
+      await setWindows("hidden", always);
+      await editApp({ spec: { project: "hidden" } });
+      const card = await ask(place, ana, `sync website --to ${first}`);
+      await approve(place, ben, card);
+      await becomes("it is blocked", () => said(card), /blocked by sync window/);
+      clock.expire(blockedWithinMs);
+      await cardSays(place, card, /not confirmed/);
+      assert.match(said(card), /Not checked\. You may not read AppProject argocd\/hidden.*countersign rbac/);
+      await stopped(card);
+      await setWindows("hidden");
+      await idle();
+      assert.match(await image(), /v1\.1\.0/);
+    },
+  );
+
+  await check(
+    "Guarantee (delivery): A cancelled sync is withdrawn, after its audit event, and never deploys",
+    async () => {
+      await controller.stop();
+      const card = await startSync(`sync website --to ${first}`);
+      await tell(place, ana, `cancel ${idOf(card)}`);
+      await idle().finally(async () => {
+        controller = await bed.startController();
+      });
+      assert.match(await tell(place, ana, `audit ${idOf(card)}`), /the bot withdraws its sync/);
+      await stopped(card);
+      await syncByHand({ revision: last, resources: [{ kind: "ConfigMap", name: "settings" }] });
+      assert.match(await image(), /v1\.1\.0/);
+    },
+  );
+
+  await check("the state that a controller writes back after a withdrawal is ended too", async () => {
+    await controller.stop();
+    try {
+      const card = await startSync(`sync website --to ${first}`);
+      const operation = mapAt(await app(), "operation");
+      await tell(place, ana, `cancel ${idOf(card)}`);
+      await stopped(card);
+      await editApp({ status: { operationState: { operation, phase: "Running", startedAt: "2026-01-01T00:00:00Z" } } });
+      await leap(place, clock, () => 15_000);
+      await idle();
+    } finally {
+      controller = await bed.startController();
+    }
+  });
+
+  await check("a sync that the bot may not stop is reported, and withdrawn once it may", async () => {
+    await controller.stop();
+    const card = await startSync(`sync website --to ${first}`);
+    const role = "countersign:approved:sync";
+    const bind = (name: string) =>
+      bed.edit("RoleBinding", role, { subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "Group", name }] });
+    try {
+      await bind("nobody");
+      await tell(place, ana, `cancel ${idOf(card)}`);
+      await becomes("the problem is told", () => said(card), /may still run.*terminate-op argocd\/website/);
+      await bind(role);
+      await stopped(card);
+      await idle();
+    } finally {
+      await bind(role);
+      controller = await bed.startController();
+    }
+  });
+
+  await check("Guarantee (delivery): A sync that still runs when its request times out is terminated", async () => {
+    await editApp({ spec: { syncPolicy: { retry: { limit: -1, backoff: { duration: "2s", factor: 1 } } } } });
+    const card = await startSync(`sync website --to ${"0".repeat(40)}`);
+    await appWhere("a retry", (_, { retryCount }) => Number(retryCount) > 0);
+    clock.expire(rolloutWithinMs);
+    await cardSays(place, card, /not confirmed/);
+    await idle();
+    await stopped(card);
+    assert.match(await tell(place, ana, `audit ${idOf(card)}`), /the bot terminates its sync/);
+  });
+
+  await check(
+    "Guarantee (delivery): A sync is withdrawn after a restart, during a halt, and when its requester has signed out",
+    async () => {
+      await controller.stop();
+      const card = await startSync(`sync website --to ${first}`);
+      assert.match(await tell(place, ben, "halt because of a test"), /halt/i);
+      await bed.restartBot(() => bed.setLinked(false));
+      await leap(place, clock, () => 21 * 60_000);
+      await idle().finally(async () => {
+        bed.setLinked(true);
+        controller = await bed.startController();
+        await carriedOut(place, ana, "unhalt");
+      });
+      await stopped(card);
+    },
+  );
+
+  await check(
+    "Guarantee (delivery): A sync is approved for the app's source, and a new card names what changed",
+    async () => {
+      const card = await ask(place, ana, `sync website --to ${first}`);
+      await editApp({
+        spec: { source: { directory: { exclude: "settings.json" } }, destination: { namespace: "sales" } },
+      });
+      await approve(place, ben, card);
+      await becomes(
+        "the card is replaced",
+        () => said(card),
+        /spec\.source\.directory changed.*namespace: marketing → sales/s,
+      );
+      await cardOf(place, idOf(card));
+      assert.match(await image(), /v1\.1\.0/);
+    },
+  );
+}
