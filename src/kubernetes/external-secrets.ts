@@ -1,15 +1,41 @@
 // What an ExternalSecret says. Source: External Secrets, pkg/controllers/externalsecret/externalsecret_controller.go.
 import { at, type JsonObject, textAt } from "../core/json.ts";
-import { conditionOf, isTrue } from "./cert-manager.ts";
+import { conditionOf, conditionWords, isTrue } from "./cert-manager.ts";
 
 export const externalSecretKind = "externalsecrets.external-secrets.io";
 
 export const secretNameOf = (external: JsonObject): string =>
   textAt(external, "spec", "target", "name") || textAt(external, "metadata", "name");
 
-/** It is also Ready after it has deleted its Secret, or found none to merge into. */
-export const isSynced = (external: JsonObject): boolean =>
-  isTrue(external, "Ready") && textAt(conditionOf(external, "Ready"), "reason") === "SecretSynced";
+/** It is also Ready when the store returned nothing: only the reason, or for a retained Secret the message, tells. */
+export function isSynced(external: JsonObject): boolean {
+  const ready = conditionOf(external, "Ready");
+  return (
+    isTrue(external, "Ready") &&
+    ["SecretSynced", "ResourceSynced"].includes(textAt(ready, "reason")) &&
+    /^(secret (was )?synced)?$/i.test(textAt(ready, "message"))
+  );
+}
+
+const readyWithoutSync = [
+  [/retained due to DeletionPolicy/i, "the store returned nothing, and the old value was retained"],
+  [/deleted due to DeletionPolicy/i, "the store returned nothing, and the Secret was deleted"],
+  [/not be created due to CreationPolicy/i, "the Secret does not exist, and creationPolicy Merge does not create it"],
+] as const;
+
+/** Why it is not synced, without a full stop. */
+export function syncProblem(external: JsonObject): string {
+  const message = conditionWords(external, "Ready");
+  return readyWithoutSync.find(([pattern]) => pattern.test(message))?.[1] ?? message;
+}
+
+/** What a refresh destroys if the store has lost a value. With Merge, the status still says that it is synced. */
+export function deletionWarnings(external: JsonObject): readonly string[] {
+  const policy = textAt(external, "spec", "target", "deletionPolicy");
+  const secret = `the Secret ${secretNameOf(external)} (deletionPolicy: ${policy})`;
+  if (policy === "Delete") return [`If the store returns nothing, External Secrets deletes ${secret}.`];
+  return policy === "Merge" ? [`Keys that the store does not return are removed from ${secret}.`] : [];
+}
 
 /** The setting that keeps new values out of the Secret, if there is one. */
 export function whyNeverRefreshed(external: JsonObject): string | null {

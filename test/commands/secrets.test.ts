@@ -6,8 +6,11 @@ import { certManager, externalSecrets, type Writes } from "../../demo/secrets/co
 import { portalObjects, portalPod } from "../../demo/secrets/portal.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { problemOf } from "../../src/commands/secrets/parts/held.ts";
+import { whyNotVerified } from "../../src/commands/secrets/parts/one-secret.ts";
 import { rotationOf } from "../../src/commands/secrets/parts/rotation.ts";
+import { syncWords } from "../../src/commands/secrets/parts/stored.ts";
 import { useBy, usesSecret, writtenAt } from "../../src/commands/secrets/parts/users.ts";
+import { renew } from "../../src/commands/secrets/renew.ts";
 import { credentialKinds } from "../../src/core/credentials.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { type Json, type JsonObject, listAt, mapAt } from "../../src/core/json.ts";
@@ -17,9 +20,10 @@ import { credentialInCommand } from "../../src/dispatch/credentials.ts";
 import { addNote } from "../../src/dispatch/incidents/notes.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { chatMessage } from "../../src/integrations/slack/receive/chat-message.ts";
-import { whyNeverRefreshed } from "../../src/kubernetes/external-secrets.ts";
+import { deletionWarnings, whyNeverRefreshed } from "../../src/kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../src/kubernetes/judges/refreshed.ts";
 import { issuanceOf, renewed } from "../../src/kubernetes/judges/renewed.ts";
+import { asking } from "./make.ts";
 
 const now = Date.parse("2026-12-01T00:00:00Z");
 const day = (days: number): number => now + days * 86_400_000;
@@ -68,6 +72,51 @@ test("Guarantee (delivery): A refresh is done only when External Secrets has rea
     ["running", "running", "succeeded", "failed", "failed"],
   );
   assert.equal(refreshed.read(failed, syncOf(failed)).kind, "running");
+});
+
+test("Guarantee (delivery): A Secret for which the store returned nothing is neither refreshed nor verified", () => {
+  const withReady = (reason: string, message: string) =>
+    after(external, {
+      status: { syncedResourceVersion: "2-new", conditions: [{ type: "Ready", status: "True", reason, message }] },
+    });
+  const noUsers = { items: [], gaps: [] };
+  for (const [reason, message, says] of [
+    ["SecretSynced", "secret retained due to DeletionPolicy=Retain", /returned nothing.*old value was retained/],
+    ["ResourceSynced", "secret retained due to DeletionPolicy=Retain", /old value was retained/],
+    ["SecretDeleted", "secret deleted due to DeletionPolicy=Delete", /returned nothing.*was deleted/],
+    ["ResourceDeleted", "secret deleted due to DeletionPolicy=Delete", /was deleted/],
+    ["SecretMissing", "secret will not be created due to CreationPolicy=Merge", /does not exist/],
+    ["ResourceMissing", "resource will not be created due to CreationPolicy=Merge", /does not exist/],
+    ["SecretSynced", "secret skipped for a new reason", /skipped for a new reason/],
+  ] as const) {
+    const object = withReady(reason, message);
+    const result = refreshed.read(object, { version: "1-old" });
+    assert.equal(result.kind, "failed", message);
+    assert.match(result.says, says);
+    const ref = refOf("Secret", "database");
+    const stored = { ref, name: "database", created: now, written: now, external: { ref, object } };
+    assert.match(whyNotVerified(stored, noUsers)?.message ?? "", /not synced from its store/);
+    assert.match(syncWords(stored.external, now), says);
+  }
+  for (const message of ["secret synced", "Secret was synced"])
+    assert.equal(refreshed.read(withReady("SecretSynced", message), { version: "1-old" }).kind, "succeeded");
+  assert.match(deletionWarnings({ spec: { target: { deletionPolicy: "Merge" } } }).join(), /Keys .* are removed/);
+});
+
+test("Guarantee (delivery): The card of a renewal says when the private key is kept, in red if the reason is a leak", () => {
+  const planned = (privateKey: JsonObject, reason: string) => {
+    const ref = refOf("Certificate", "www");
+    const object = { ...certificate, spec: { ...mapAt(certificate, "spec"), privateKey } };
+    const made = renew.decide({ ref, object }, { target: ref }, { ...asking, reason });
+    assert.ok(!isRefusal(made));
+    assert.deepEqual([...new Set(made.risks.map(({ kind }) => kind))], ["secret-change"]);
+    return [...made.risks.map(({ level, says }) => `${level}: ${says}`), ...(made.highlights ?? [])].join("\n");
+  };
+  const never = { rotationPolicy: "Never" };
+  assert.match(planned(never, "the laptop was stolen"), /^high: The private key is kept.*to Always.*Revoke/);
+  assert.match(planned(never, "it ends soon"), /^medium: The private key is kept/);
+  assert.match(planned({}, "it was leaked"), /^high: The private key may be kept.*before 1\.18/);
+  assert.match(planned({ rotationPolicy: "Always" }, "it was leaked"), /^medium.*\nA new private key.*Revoke/);
 });
 
 test("settings that keep new values out are named", () => {

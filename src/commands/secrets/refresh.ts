@@ -3,7 +3,12 @@ import { defineChange } from "../../core/action.ts";
 import { fullName, typedName } from "../../core/kube.ts";
 import { target } from "../../core/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { externalSecretKind, secretNameOf, whyNeverRefreshed } from "../../kubernetes/external-secrets.ts";
+import {
+  deletionWarnings,
+  externalSecretKind,
+  secretNameOf,
+  whyNeverRefreshed,
+} from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
 import { draft, mergePatch, patchOf, spoken } from "../parts/change.ts";
 import { readLive } from "../parts/live.ts";
@@ -36,6 +41,7 @@ export const refresh = defineChange({
       title: `Refresh ${spoken(ref)} from its store`,
       changes: [{ ...change, call: { ...change.call, contentType: mergePatch } }],
       goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncOf(object) }],
+      highlights: deletionWarnings(object),
       verifyWithinMs: 5 * 60_000,
       ...newValuesIn(secretNameOf(object), ref),
     });

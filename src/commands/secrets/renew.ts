@@ -9,6 +9,7 @@ import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
 import { draft, spoken, statusPatchOf } from "../parts/change.ts";
 import { readLive } from "../parts/live.ts";
 import { newValuesIn } from "./parts/new-values.ts";
+import { privateKeyFacts } from "./parts/private-key.ts";
 
 export const renew = defineChange({
   name: "renew",
@@ -22,11 +23,11 @@ export const renew = defineChange({
     { group: "cert-manager.io", resource: "certificates", verbs: ["get", "list", "watch", "patch"] },
   ],
   summary: "Renew a certificate of cert-manager now",
-  examples: ["renew portal/www", "renew portal/certificate/www because its key may have leaked"],
+  examples: ["renew portal/www", "renew portal/certificate/www because its issuer has a new chain"],
   params: { target: target({ kinds: [certificateKind], scope: "object", summary: "the Certificate" }) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readLive(clusters, args.target),
-  decide(live, _args, { requestedAt }) {
+  decide(live, _args, { requestedAt, reason }) {
     const { object, ref } = live;
     // Not `already-so`: a runbook would go on as if the new certificate were there.
     if (isTrue(object, "Issuing"))
@@ -44,11 +45,15 @@ export const renew = defineChange({
       lastTransitionTime: `${new Date(requestedAt).toISOString().slice(0, 19)}Z`,
     };
     const others = listAt(object, "status", "conditions").filter((one) => textAt(one, "type") !== "Issuing");
+    const secret = newValuesIn(textAt(object, "spec", "secretName"), ref);
+    const key = privateKeyFacts(live, reason ?? "");
     return draft({
       title: `Renew the certificate ${spoken(ref)}`,
       changes: [statusPatchOf(live, { conditions: [...others, issuing] })],
       goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceOf(object) }],
-      ...newValuesIn(textAt(object, "spec", "secretName"), ref),
+      ...secret,
+      ...key,
+      risks: [...key.risks, ...secret.risks],
     });
   },
 });

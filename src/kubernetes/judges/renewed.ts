@@ -31,6 +31,7 @@ export const renewed: Judge = {
         says: `The new certificate of ${name} is issued, but not ready yet.`,
       };
     const says = `The new certificate of ${name} (revision ${now.revision}) is valid until ${now.notAfter.slice(0, 10)}.`;
-    return { kind: "succeeded", done: 2, total: 2, says };
+    const keepsKey = textAt(object, "spec", "privateKey", "rotationPolicy") === "Never";
+    return { kind: "succeeded", done: 2, total: 2, says: keepsKey ? `${says} It has the same private key.` : says };
   },
 };

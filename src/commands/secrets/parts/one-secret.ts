@@ -4,9 +4,10 @@ import { type ObjectRef, typedName } from "../../../core/kube.ts";
 import { code, type Message, message, type Piece, time } from "../../../core/message.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isSynced } from "../../../kubernetes/external-secrets.ts";
 import { readable } from "../../checks/parts/in-clusters.ts";
 import { titleOf } from "../../checks/parts/mends.ts";
-import { type Stored, syncWords } from "./stored.ts";
+import { isFailing, type Stored, syncWords } from "./stored.ts";
 import { gapParts, type Survey, survey } from "./survey.ts";
 import { type Use, useBy } from "./users.ts";
 
@@ -45,7 +46,13 @@ function usersWords({ items, gaps }: Survey<User>): string {
 }
 
 /** It names no pod: everybody who may list runs reads why a step failed. */
-export function whyNotVerified({ ref }: Stored, users: Survey<User>): Refusal | null {
+export function whyNotVerified({ ref, external }: Stored, users: Survey<User>): Refusal | null {
+  if (external !== null && !isSynced(external.object))
+    return refuse(
+      "not-confirmed",
+      `${titleOf(ref)} is not synced from its store, so it may hold an old value.`,
+      `To see why: \`/ops secrets ${typedName(ref)}\``,
+    );
   if (users.gaps.length === 0 && users.items.every(({ use }) => use !== "old")) return null;
   return refuse(
     "not-confirmed",
@@ -60,7 +67,7 @@ export function oneSecret(
   { gaps, now }: { readonly gaps: readonly string[]; readonly now: number },
 ): Message {
   const { ref, written, external } = stored;
-  const title = `${titleOf(ref)}: ${usersWords(users)}`;
+  const title = `${titleOf(ref)}: ${isFailing(stored) ? "not synced from its store" : usersWords(users)}`;
   const old = ["old", "stopping"].flatMap((wanted) => users.items.filter(({ use }) => use === wanted));
   const rows = old.slice(0, mostRows).map(({ pod, use, owner }): readonly Piece[] => {
     const state =

@@ -60,6 +60,9 @@ export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation
       ...(sources.length === 0 ? ["No ExternalSecret or Certificate fills this Secret. Change its value first."] : []),
       ...(externals.length > 0 ? ["Change the value in the store first. The bot does not check that it is new."] : []),
       ...held.map(({ ref }) => `${ref.kind.kind} ${ref.name} is left out: a restart would not replace its pods.`),
+      ...around
+        .filter((one) => lent.has(one) && uses(one) && numberAt(one.object, 0, "status", "replicas") > 0)
+        .map(({ ref }) => `${ref.kind.kind} ${ref.name} has pods beside its Rollout's. They keep the old value.`),
       ...restarted
         .filter(({ ref, object }) => isRollout(ref) && numberAt(object, 1, "spec", "replicas") === 1)
         .map(({ ref }) => `The only pod of Rollout ${ref.name} stops before the new one starts.`),

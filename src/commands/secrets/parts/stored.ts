@@ -2,8 +2,8 @@
 import { numberAt, textAt } from "../../../core/json.ts";
 import type { ObjectRef } from "../../../core/kube.ts";
 import { age } from "../../../kubernetes/age.ts";
-import { conditionWords, statusTime } from "../../../kubernetes/cert-manager.ts";
-import { externalSecretKind, isSynced, secretNameOf } from "../../../kubernetes/external-secrets.ts";
+import { statusTime } from "../../../kubernetes/cert-manager.ts";
+import { externalSecretKind, isSynced, secretNameOf, syncProblem } from "../../../kubernetes/external-secrets.ts";
 import { createdAt } from "../../../kubernetes/writers.ts";
 import { type Reading, readable } from "../../checks/parts/in-clusters.ts";
 import { shortName } from "../../checks/parts/mends.ts";
@@ -51,6 +51,6 @@ export const isFailing = ({ external }: Stored): boolean => external !== null &&
 
 export function syncWords({ object }: Live, now: number): string {
   const store = textAt(object, "spec", "secretStoreRef", "name") || "its store";
-  if (!isSynced(object)) return `not synced from ${store}: ${conditionWords(object, "Ready")}`;
+  if (!isSynced(object)) return `not synced from ${store}: ${syncProblem(object)}`;
   return `synced from ${store} ${age(now - (statusTime(object, "refreshTime") ?? now))} ago`;
 }
