@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { parseOptions } from "../core/cli-options.ts";
 import { parseRequestId } from "../core/ids.ts";
 import { type AuditCliDefaults, type Flags, Inputs, NotUsable, options } from "./cli-inputs.ts";
 import { searchLines } from "./cli-search.ts";
@@ -30,7 +30,7 @@ export also writes FILE.checkpoint, which stands in for --checkpoints DIR wherev
 
 export async function auditCommand(argv: readonly string[], defaults: AuditCliDefaults): Promise<CliResult> {
   try {
-    const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true, strict: true });
+    const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
     const [verb, ...words] = positionals;
     const inputs = new Inputs(values, defaults);
     switch (verb) {

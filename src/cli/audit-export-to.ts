@@ -1,9 +1,9 @@
 // `countersign audit export --to …`: sends what is new of the log to another keeper, and remembers how far it came.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { parseArgs } from "node:util";
 import { linesOf } from "../audit/files.ts";
 import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import { openSink } from "./audit-sinks.ts";
 import { WrongWords } from "./words.ts";
 
@@ -16,7 +16,7 @@ const options = {
 
 /** `lines`: the log of the running bot or of the store; asked only where --log names no file. */
 export async function exportTo(argv: readonly string[], lines: () => Lines, env: NodeJS.ProcessEnv): Promise<string> {
-  const { values } = parseArgs({ args: [...argv], options, strict: true });
+  const { values } = parseOptions({ args: [...argv], options, strict: true });
   const { to, state, ca, log } = values;
   if (to === undefined) throw new WrongWords("export --to needs a destination.");
   if (state === undefined)

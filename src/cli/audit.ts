@@ -1,10 +1,10 @@
 // `countersign audit`: through the running bot, else from the store itself, else from the files that are named.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { linesIn } from "../audit/files.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Config } from "../core/config.ts";
 import { movedText, whyWrongStore } from "../main/right-store.ts";
 import { findBot, type RunningBot } from "../server/control-client.ts";
@@ -48,7 +48,7 @@ export const audit: CliRun = async (argv, env) => {
 
 /** Says what the next pruning would take, and takes nothing: the bot prunes by itself. */
 async function prunable(argv: readonly string[], config: Config | null): Promise<number> {
-  const { values } = parseArgs({ args: [...argv], options: { "dry-run": { type: "boolean" } }, strict: true });
+  const { values } = parseOptions({ args: [...argv], options: { "dry-run": { type: "boolean" } }, strict: true });
   if (values["dry-run"] !== true)
     throw new WrongWords(
       "The bot prunes once a day by itself, as set in retention. To see what it would delete now: countersign audit prune --dry-run",

@@ -1,6 +1,7 @@
 // `countersign demo`: everything on this machine, to try it.
-import { parseArgs } from "node:util";
+
 import { startDemo } from "../../demo/start.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { problem } from "./output.ts";
@@ -10,7 +11,7 @@ const defaultPort = 4321;
 const stopWithinMs = 10_000;
 
 export const demo: CliRun = async (argv, env) => {
-  const { values } = parseArgs({
+  const { values } = parseOptions({
     args: [...argv],
     options: {
       fresh: { type: "boolean" },

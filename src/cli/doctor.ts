@@ -1,9 +1,9 @@
 // `countersign doctor`: looks at everything the bot stands on, changes nothing, and says how to fix what is wrong.
 
-import { parseArgs } from "node:util";
 import { systemClock } from "../clock.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Config } from "../core/config.ts";
 import { redact } from "../core/secrets.ts";
 import { examineCluster } from "../integrations/kubernetes/examine.ts";
@@ -48,7 +48,7 @@ import { openLog } from "./log.ts";
 import { configFile, given, readConfigFile } from "./settings.ts";
 
 export const doctor: CliRun = async (argv, env) => {
-  const { values } = parseArgs({ args: [...argv], options: { config: { type: "string" } }, strict: true });
+  const { values } = parseOptions({ args: [...argv], options: { config: { type: "string" } }, strict: true });
   const file = configFile(values.config, env);
   const told: Finding[] = [];
   const tell = (findings: readonly Finding[]): void => {

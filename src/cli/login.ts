@@ -1,7 +1,8 @@
 // `countersign login`: a token from the company's provider for `countersign mcp`. It needs no configuration of the bot.
-import { parseArgs } from "node:util";
+
 import { type AgentScope, agentScopes } from "../core/agent.ts";
 import { resourceOf } from "../core/agent-oauth.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
 import { offerOf, originOf, printable, type SignInOffer, Trouble } from "./agent/bot.ts";
 import { post } from "./agent/exchange.ts";
@@ -50,7 +51,7 @@ export const login: CliRun = toldPlainly(async (argv, env) => {
 
 function wishIn(argv: readonly string[], env: NodeJS.ProcessEnv) {
   const options = { device: { type: "boolean" }, scope: { type: "string" }, "client-id": { type: "string" } } as const;
-  const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true, strict: true });
+  const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
   const [address = env.COUNTERSIGN_URL, ...others] = positionals;
   if (!address || others.length > 0) throw new WrongWords("Name the bot: countersign login https://ops.example.com");
   const { device: isDevice = false, scope = "propose", "client-id": clientId } = values;

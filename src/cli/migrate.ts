@@ -1,6 +1,7 @@
 // `countersign migrate`: brings the tables of a PostgreSQL database to this version, or shows what it would do.
-import { parseArgs } from "node:util";
+
 import { systemClock } from "../clock.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import { examineDatabase } from "../store/postgres/examine.ts";
 import { migrateDatabase, pendingMigrations } from "../store/postgres/migrate-alone.ts";
 import type { CliRun } from "./commands.ts";
@@ -8,7 +9,7 @@ import { neededDatabase } from "./database.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 export const migrate: CliRun = async (argv, env) => {
-  const { values } = parseArgs({
+  const { values } = parseOptions({
     args: [...argv],
     options: { config: { type: "string" }, "dry-run": { type: "boolean" } },
     strict: true,

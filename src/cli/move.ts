@@ -1,11 +1,11 @@
 // `countersign migrate-to-postgres`: copies the store of a data directory into an empty PostgreSQL database, and proves that it is the same.
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
-import { parseArgs } from "node:util";
 import { sealRecord } from "../audit/chain.ts";
 import { checkpointsIn, verifierFrom } from "../audit/files.ts";
 import { type Lines, type Verdict, verifyLog } from "../audit/verify.ts";
 import { systemClock } from "../clock.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Config } from "../core/config.ts";
 import { mustHaveKeys } from "../files/lost-keys.ts";
 import { hasStore, isInUse, type StoredTable, storedLines, storedTables } from "../store/at-rest.ts";
@@ -20,7 +20,7 @@ import { problem } from "./output.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 export const move: CliRun = async (argv, env) => {
-  const { values } = parseArgs({
+  const { values } = parseOptions({
     args: [...argv],
     options: { config: { type: "string" }, "dry-run": { type: "boolean" } },
     strict: true,

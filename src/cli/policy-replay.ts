@@ -1,10 +1,11 @@
 // `countersign policy replay`: the requests of the record, decided by the file's policy instead.
-import { parseArgs } from "node:util";
+
 import { type Replay, type Replayed, Replaying } from "../approvals/replay.ts";
 import { prunedSeq } from "../audit/entry.ts";
 import { linesIn, linesOf } from "../audit/files.ts";
 import { systemClock } from "../clock.ts";
 import type { AuditRecord } from "../core/audit.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Config } from "../core/config.ts";
 import { readDuration } from "../core/params.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -17,7 +18,7 @@ const options = { config: { type: "string" }, log: { type: "string" }, since: { 
 
 /** Exit status 0 whether anything differs or not: it tells, and people judge. */
 export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
-  const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true });
+  const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const file = configFile(positionals[0] ?? values.config, env);
   const config = readConfig(file);
   const since = systemClock.now() - sinceMs(values.since ?? "30d");

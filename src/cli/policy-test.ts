@@ -1,10 +1,10 @@
 // `countersign policy test`: files of cases, each held to the policy that it names.
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { parseArgs } from "node:util";
 import { explain } from "../approvals/explain.ts";
 import { type CaseResult, runCase } from "../approvals/policy-cases.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Config } from "../core/config.ts";
 import type { PolicyCase } from "../core/policy-case.ts";
 import { visible } from "../core/visible.ts";
@@ -16,7 +16,7 @@ import { WrongWords } from "./words.ts";
 /** Exit status 1 when a case differs, or a file cannot be read. Throws for a configuration that is wrong. */
 export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const options = { config: { type: "string" } } as const;
-  const { positionals, values } = parseArgs({ args: [...argv], options, allowPositionals: true });
+  const { positionals, values } = parseOptions({ args: [...argv], options, allowPositionals: true });
   if (positionals.length === 0)
     throw new WrongWords("policy test needs a file of cases: countersign policy test CASES.yaml");
   let failed = 0;

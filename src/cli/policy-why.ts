@@ -1,6 +1,5 @@
 // `countersign policy why`: one question to the policy, given by flags, and the tree of its reasons.
 
-import { parseArgs } from "node:util";
 import { explain } from "../approvals/explain.ts";
 import { opensAt, opensWords } from "../approvals/opens-at.ts";
 import { decidePolicy } from "../approvals/policy.ts";
@@ -8,6 +7,7 @@ import { systemClock } from "../clock.ts";
 import type { Problem } from "../config/problem.ts";
 import { suggested, suggestion } from "../config/suggestion.ts";
 import { ciResults } from "../core/ci.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Config } from "../core/config.ts";
 import { severities } from "../core/incident.ts";
 import { assurances } from "../core/person.ts";
@@ -53,7 +53,7 @@ const options = {
 
 /** Exit status 1 when the policy refuses. */
 export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
-  const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true });
+  const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const config = readConfig(configFile(values.config, env));
   const question = questionFor(config, supposed(config, positionals.join(" "), values));
   const decision = decidePolicy(config.policy, question);
@@ -63,7 +63,7 @@ export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv)
   return decision.kind === "deny" ? 1 : 0;
 }
 
-type Given = ReturnType<typeof parseArgs<{ options: typeof options; allowPositionals: true }>>["values"];
+type Given = ReturnType<typeof parseOptions<{ options: typeof options; allowPositionals: true }>>["values"];
 
 /** Read and checked as a case is. */
 function supposed(config: Config, text: string, given: Given): Supposition {
@@ -166,13 +166,15 @@ function momentOf(text: string | undefined): number {
 }
 
 function pairsOf(flag: string, pairs: readonly string[] = []): Record<string, string> {
-  return Object.fromEntries(
-    pairs.map((pair) => {
-      const equals = pair.indexOf("=");
-      if (equals < 1) throw new WrongWords(`${flag} ${pair} is not NAME=VALUE.`);
-      return [pair.slice(0, equals), pair.slice(equals + 1)];
-    }),
-  );
+  const values = new Map<string, string>();
+  for (const pair of pairs) {
+    const equals = pair.indexOf("=");
+    if (equals < 1) throw new WrongWords(`${flag} ${pair} is not NAME=VALUE.`);
+    const [name, value] = [pair.slice(0, equals), pair.slice(equals + 1)];
+    if ((values.get(name) ?? value) !== value) throw new WrongWords(`${flag} gives ${name} two values. Keep one.`);
+    values.set(name, value);
+  }
+  return Object.fromEntries(values);
 }
 
 function listOf(text: string): readonly string[] {

@@ -1,9 +1,10 @@
 // `countersign policy …`: its words, and `check`, the configuration with all its errors at once.
-import { parseArgs } from "node:util";
+
 import { checkPolicy } from "../approvals/check.ts";
 import { systemClock } from "../clock.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { CliRun } from "./commands.ts";
 import { problem } from "./output.ts";
 import { replayPolicy } from "./policy-replay.ts";
@@ -30,7 +31,7 @@ export const policy: CliRun = async (argv, env) => {
 
 /** What was right once and is over is told here, where somebody can mend it; it never keeps the bot from starting. */
 async function checkFile(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
-  const { positionals, values } = parseArgs({
+  const { positionals, values } = parseOptions({
     args: [...argv],
     options: { config: { type: "string" } },
     allowPositionals: true,

@@ -1,9 +1,9 @@
 // `countersign rbac`: prints the RBAC objects of one cluster, for kubectl apply; nothing is changed.
 
-import { parseArgs } from "node:util";
 import { catalogueManifests, grantedRoles } from "../access/manifests.ts";
 import { systemClock } from "../clock.ts";
 import { verbs } from "../commands/index.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { AccountConfig, ClusterConfig, Config, ImpersonationConfig } from "../core/config.ts";
 import type { JsonObject } from "../core/json.ts";
 import { roleOf } from "../core/role.ts";
@@ -93,7 +93,7 @@ function accountsHeading({ name }: ClusterConfig, accounts: readonly AccountConf
 
 function valuesOf(argv: readonly string[]) {
   const enforces = argv.some((word) => /^--enforce(=|$)/.test(word));
-  const { values, positionals } = parseArgs({ args: [...argv], options, strict: true, allowPositionals: enforces });
+  const { values, positionals } = parseOptions({ args: [...argv], options, strict: true, allowPositionals: enforces });
   const stray = Object.keys(values).find(
     (key) => !["config", "cluster", "kinds"].includes(key) && key in enforceOptions !== enforces,
   );

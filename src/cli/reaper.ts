@@ -1,7 +1,7 @@
 // `countersign reaper`: ends access that was granted for a time, whether the bot runs or not.
 import { existsSync } from "node:fs";
-import { parseArgs } from "node:util";
 import { systemClock } from "../clock.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { ClusterConfig } from "../core/config.ts";
 import { readDuration } from "../core/params.ts";
 import type { Log } from "../core/ports/log.ts";
@@ -32,7 +32,7 @@ const options = {
 const staleMs = 45_000;
 
 export const reaper: CliRun = async (argv, env) => {
-  const { values } = parseArgs({ args: [...argv], options, strict: true });
+  const { values } = parseOptions({ args: [...argv], options, strict: true });
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
   const connection = await connect(accessOf(values));
   const version = `${readVersion()} reaper`;

@@ -1,6 +1,7 @@
 // `countersign risk`: what is dangerous about manifests, without asking any cluster.
-import { parseArgs } from "node:util";
+
 import { riskFactsOf } from "../approvals/risks.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import { asClusterName } from "../core/ids.ts";
 import { type JsonObject, textAt } from "../core/json.ts";
 import type { Kind } from "../core/kube.ts";
@@ -15,7 +16,7 @@ import { readInput } from "./input.ts";
 import { problem, refusalText } from "./output.ts";
 
 export const risk: CliRun = async (argv) => {
-  const { values } = parseArgs({
+  const { values } = parseOptions({
     args: [...argv],
     options: { file: { type: "string", short: "f" }, json: { type: "boolean" } },
   });

@@ -1,7 +1,7 @@
 // `countersign start`: the bot, until it is told to stop.
 import { randomBytes } from "node:crypto";
-import { parseArgs } from "node:util";
 import { systemClock } from "../clock.ts";
+import { parseOptions } from "../core/cli-options.ts";
 import type { Log } from "../core/ports/log.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
 import { type Bot, startBot } from "../main.ts";
@@ -15,7 +15,7 @@ import { toldToEnd } from "./told-to-end.ts";
 const stopWithinMs = 10_000;
 
 export const start: CliRun = async (argv, env) => {
-  const { values } = parseArgs({ args: [...argv], options: { config: { type: "string" } }, strict: true });
+  const { values } = parseOptions({ args: [...argv], options: { config: { type: "string" } }, strict: true });
   const file = configFile(values.config, env);
   const config = readConfig(file);
   const secrets = { ...readSecrets(env), databaseUrl: readDatabaseUrl(env, config.database) };

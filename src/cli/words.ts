@@ -1,4 +1,5 @@
 // Words of the command line that the command itself takes, among words that somebody else reads.
+import { mergeOptionValues } from "../core/cli-options.ts";
 
 /** Wrong words: told with exit status 2. */
 export class WrongWords extends Error {
@@ -10,21 +11,22 @@ export interface Taken {
   readonly rest: readonly string[];
 }
 
-/** `--name VALUE` or `--name=VALUE`, taken out; the last one counts. Throws `WrongWords` when the value is missing. */
+/** `--name VALUE` or `--name=VALUE`, taken out. Throws a usage error when the value is missing, or there are two. */
 export function takeOption(argv: readonly string[], ...names: readonly string[]): Taken {
   const rest: string[] = [];
-  let value: string | undefined;
+  const values: string[] = [];
   for (let at = 0; at < argv.length; at += 1) {
     const word = argv[at] ?? "";
     const assigned = names.find((name) => name.startsWith("--") && word.startsWith(`${name}=`));
-    if (assigned !== undefined) value = word.slice(assigned.length + 1);
+    if (assigned !== undefined) values.push(word.slice(assigned.length + 1));
     else if (names.includes(word)) {
       at += 1;
-      value = argv[at];
+      const value = argv[at];
       if (value === undefined) throw new WrongWords(`${word} needs a value.`);
+      values.push(value);
     } else rest.push(word);
   }
-  return { value, rest };
+  return { value: mergeOptionValues(names.at(-1) ?? "", values), rest };
 }
 
 /** `--name` alone, taken out. */

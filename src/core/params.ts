@@ -28,6 +28,8 @@ export interface Param<T> {
   readonly isAlone?: true;
   /** For a flag: a first word that looks so is its value. */
   readonly bare?: RegExp;
+  /** For a flag: its value is a list with commas between, so repeating it adds to the list. */
+  readonly isList?: true;
   /** For `--cluster` and `--namespace`: the channel does not fill it in. */
   readonly isTypedOnly?: true;
   /** For targets: which kinds the verb works on. */
@@ -134,6 +136,11 @@ export function wordOf<T>(words: Words, reader: Reader<T>): Param<T> {
 
 export function flagOf<T>(words: Words, reader: Reader<T>): Param<T | undefined> {
   return optional("flag", words, reader);
+}
+
+/** `--name a --name b` is `--name a,b`. */
+export function listFlagOf<T>(words: Words, reader: Reader<T>): Param<T | undefined> {
+  return { ...flagOf(words, reader), isList: true };
 }
 
 /** The text of a manifest: typed in a form, uploaded, or taken from a message. */

@@ -2,9 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { takeOption } from "../../src/cli/words.ts";
 import { verbs } from "../../src/commands/index.ts";
+import { parseOptions } from "../../src/core/cli-options.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import { verbWord } from "../../src/core/verb-words.ts";
 import { type Parsed, parse } from "../../src/dispatch/parse/parse.ts";
+import { stepCommand } from "../../src/dispatch/parse/step-command.ts";
+import { flagName } from "../../src/dispatch/parse/usage.ts";
 
 const understood: readonly (readonly [string, string, Partial<Omit<Parsed, "action">>])[] = [
   ["", "help", {}],
@@ -240,4 +245,45 @@ test("law: --dry-run is never lost, wherever it stands", () => {
       assert.ok(!isRefusal(parsed) && parsed.dryRun);
     }),
   );
+});
+
+test("Guarantee (delivery): No value of a repeated flag is dropped, in any command", () => {
+  let checked = 0;
+  for (const action of verbs.values()) {
+    const own = Object.entries(action.params).filter(([, { place }]) => place === "flag" || place === "word");
+    const isProse = Object.values(action.params).some((param) => param.isProse === true);
+    for (const name of [...own.map(([key]) => flagName(key)), ...(isProse ? [] : ["cluster", "namespace"])]) {
+      const text = `${verbWord(action.name)} --${name}=first --${name}=second`;
+      const parsed = parse(text, verbs);
+      if (isRefusal(parsed)) assert.match(parsed.message, /given more than once/, text);
+      else assert.match(Object.values(parsed.typed).join(), /first.*second/, text);
+      checked += 1;
+    }
+  }
+  assert.ok(checked > 200);
+});
+
+test("a repeated flag is merged, or refused with the command for each value", () => {
+  const read = (text: string) => {
+    const parsed = parse(text, verbs);
+    return isRefusal(parsed) ? parsed.hint : JSON.stringify([parsed.typed, parsed.reason]);
+  };
+  assert.match(read("helm upgrade blog --set a=1 because it is slow --set b=2"), /"set":"a=1,b=2"/);
+  assert.match(read("get pods -l a=b -l c=d"), /"selector":"a=b,c=d"/);
+  assert.match(read("restart cart -n shop -n shop --reason slow because of the leak"), /"slow; .*the leak"/);
+  assert.equal(
+    read("rollback cart --to 3 --dry-run because 4 fails --to 2"),
+    "Type `/ops rollback cart --to 3 --dry-run because 4 fails` or `/ops rollback cart --to 2 --dry-run because 4 fails`",
+  );
+  assert.match(read("restart cart -n shop --namespace web"), /restart cart -n shop` or `\/ops restart cart -n web`/);
+  assert.equal(read("restart staging:cart --cluster production"), "For staging, type `/ops restart staging:cart`");
+  assert.equal(read("restart shop/deploy/cart -n web"), "For shop, type `/ops restart shop/deploy/cart`");
+  assert.ok(isRefusal(stepCommand("rollback cart --to 3 --to 2", verbs)));
+});
+
+test("the command line merges a repeated list, and refuses another repeated option", () => {
+  const options = { kinds: { type: "string" }, config: { type: "string" } } as const;
+  assert.equal(parseOptions({ args: ["--kinds", "a", "--kinds=b"], options }).values.kinds, "a,b");
+  assert.throws(() => parseOptions({ args: ["--config", "a", "--config", "b"], options }), /--config is given more/);
+  assert.throws(() => takeOption(["-f", "a", "--file", "b"], "-f", "--file"), /--file is given more than once/);
 });

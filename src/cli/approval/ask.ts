@@ -1,7 +1,7 @@
 // `countersign approval ask`: asks, waits, and checks that the statement is the answer to this very question.
 import { randomUUID } from "node:crypto";
-import { parseArgs } from "node:util";
 import { systemClock as clock } from "../../clock.ts";
+import { parseOptions } from "../../core/cli-options.ts";
 import { digestOf } from "../../core/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json.ts";
 import { readDuration } from "../../core/params.ts";
@@ -23,7 +23,7 @@ const options = {
 } as const;
 
 export const ask: CliRun = async (argv, env) => {
-  const { values } = parseArgs({ args: [...argv], options });
+  const { values } = parseOptions({ args: [...argv], options });
   const { url = "", action, title, who, risk, digest, reason, author: authors, timeout = "30m" } = values;
   mustHave({ ...values, reason: undefined }, ["url", "action", "title", "who", "risk"]);
   const service = serviceAt(url, env);

@@ -1,6 +1,7 @@
 // `countersign approval verify`: is this statement an approval of exactly this action? It calls nothing.
-import { parseArgs } from "node:util";
+
 import { systemClock } from "../../clock.ts";
+import { parseOptions } from "../../core/cli-options.ts";
 import { digestOf } from "../../core/digest.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { checkStatement } from "../../statements/check.ts";
@@ -17,7 +18,7 @@ const options = {
 } as const;
 
 export const verify: CliRun = async (argv) => {
-  const { values, positionals } = parseArgs({ args: [...argv], options, allowPositionals: true });
+  const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const [file, ...more] = positionals;
   if (file === undefined || more.length > 0) throw new WrongWords("verify needs one file with a statement.");
   // Every approval has a good signature, so a script must say which one it means.

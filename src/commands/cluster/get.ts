@@ -2,7 +2,7 @@
 import { defineRead } from "../../core/action.ts";
 import type { Kind } from "../../core/kube.ts";
 import { message, type Part } from "../../core/message.ts";
-import { flag, flagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/params.ts";
+import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/params.ts";
 import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { clusterFor, missingNamespace, scopeIn } from "../parts/place.ts";
@@ -41,7 +41,7 @@ export const get = defineRead({
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     allNamespaces: onOff("in all namespaces; short: -A"),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
-    selector: flagOf({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, readSelector),
+    selector: listFlagOf({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, readSelector),
     wide: onOff("all columns"),
     limit: flagOf(most, wholeNumber(most)),
   },

@@ -3,7 +3,7 @@ import { defineChange } from "../../core/action.ts";
 import { digestOf } from "../../core/digest.ts";
 import { type FreezeScope, type SetFreeze, scopeWords } from "../../core/freezes.ts";
 import type { Json } from "../../core/json.ts";
-import { flag, flagOf, rest } from "../../core/params.ts";
+import { flag, flagOf, listFlagOf, rest } from "../../core/params.ts";
 import { plainTime } from "../../core/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -41,8 +41,8 @@ export const freeze = defineChange({
     }),
     until: flag({ usage: "TIME", summary: "until when: 18:00, or 2026-11-24T08:00, in your time zone" }),
     calendar: flag({ usage: "CALENDAR", summary: "on the next days of a calendar from the policy" }),
-    verbs: flagOf({ usage: "VERBS", summary: "only these commands, with commas between" }, readList),
-    kinds: flagOf({ usage: "KINDS", summary: "only these kinds, with commas between" }, readList),
+    verbs: listFlagOf({ usage: "VERBS", summary: "only these commands, with commas between" }, readList),
+    kinds: listFlagOf({ usage: "KINDS", summary: "only these kinds, with commas between" }, readList),
     name: flagOf({ usage: "NAME", summary: "a name for the freeze; made up if left out" }, readName),
   },
   needs: ["freezes", "clusters", "catalogue"],

@@ -16,6 +16,7 @@ import { isRight, placeWords } from "./place-words.ts";
 import { proseApart, proseParam, withBareFlag } from "./prose.ts";
 import { questionAsCommand } from "./question.ts";
 import { readFlags } from "./read-flags.ts";
+import { checkRepeatedFlags } from "./repeated-flag.ts";
 import { withRunbook } from "./run-words.ts";
 import { plainText, splitWords } from "./words.ts";
 
@@ -159,19 +160,20 @@ function readWords(action: AnyAction, words: readonly string[]): Parsed | Refusa
   const because = action.kind === "change" ? words.findIndex((word) => word.toLowerCase() === "because") : -1;
   const flags = readFlags(action, because === -1 ? words : words.slice(0, because), "strict");
   if (isRefusal(flags)) return flags;
-  const after = readFlags(action, because === -1 ? [] : words.slice(because + 1), "known-only");
+  const after = readFlags(action, because === -1 ? [] : words.slice(because + 1), "known-only", flags);
   if (isRefusal(after)) return after;
-  const common = new Map([...flags.common, ...after.common]);
+  const { common } = after;
   const place = { cluster: common.get("cluster") ?? null, namespace: common.get("namespace") ?? null };
-  const placed = placeWords(action, { ...flags.typed, ...after.typed }, { words: flags.words, place });
+  const placed = placeWords(action, after.typed, { words: flags.words, place });
   if (isRefusal(placed)) return placed;
-  const said = reasonAfter(after.words.join(" "));
-  return {
+  const reasons = [common.get("reason") ?? "", reasonAfter(after.words.join(" "))].filter((one) => one !== "");
+  const parsed = {
     action,
     typed: placed,
-    reason: said !== "" ? said : (common.get("reason") ?? null),
+    reason: reasons.length > 0 ? [...new Set(reasons)].join("; ") : (common.get("reason") ?? null),
     dryRun: common.has("dry-run"),
     share: common.has("share"),
     ...place,
   };
+  return checkRepeatedFlags(parsed, after.repeated) ?? parsed;
 }

@@ -9,7 +9,11 @@ export interface Flags {
   readonly typed: Readonly<Record<string, string>>;
   readonly words: readonly string[];
   readonly common: ReadonlyMap<string, string>;
+  /** Flags that take one value and got another. `typed` and `common` have the first. */
+  readonly repeated: readonly (Pick<Spec, "key" | "name"> & { readonly value: string })[];
 }
+
+const noFlags: Flags = { typed: {}, words: [], common: new Map(), repeated: [] };
 
 /** kubectl's letters and other names, and what they are called here. */
 const otherNames: ReadonlyMap<string, string> = new Map([
@@ -30,14 +34,16 @@ interface Spec {
   readonly takesValue: boolean;
 }
 
-/** `strict` refuses a flag that the verb does not have; `known-only` leaves it as a word, as befits a reason. */
+/** `strict` refuses a flag that the verb does not have; `known-only` leaves it as a word, as befits a reason. Adds to `earlier`. */
 export function readFlags(
   action: AnyAction,
   words: readonly string[],
   unknown: "strict" | "known-only",
+  earlier = noFlags,
 ): Flags | Refusal {
-  const typed: Record<string, string> = Object.create(null) as Record<string, string>;
-  const common = new Map<string, string>();
+  const typed: Record<string, string> = Object.assign(Object.create(null), earlier.typed);
+  const common = new Map(earlier.common);
+  const repeated = [...earlier.repeated];
   const left: string[] = [];
   const all = [...words];
   for (let at = 0; at < all.length; at += 1) {
@@ -59,10 +65,24 @@ export function readFlags(
     const wrong = wrongValue(action, spec, value);
     if (wrong !== null)
       return { ...wrong, wrongFlag: { verb: action.name, typed: word, meant: rightly(action, spec, value) } };
-    if (spec.key === null) common.set(spec.name, value ?? "");
-    else typed[spec.key] = value ?? "";
+    const before = spec.key === null ? common.get(spec.name) : typed[spec.key];
+    const merged = mergedValue(action, spec, [before, value ?? ""]);
+    if (merged === null) repeated.push({ key: spec.key, name: spec.name, value: value ?? "" });
+    else if (spec.key === null) common.set(spec.name, merged);
+    else typed[spec.key] = merged;
   }
-  return { typed, words: left, common };
+  return { typed, words: left, common, repeated };
+}
+
+/** null where one of the two values would be lost. */
+function mergedValue(
+  { params }: AnyAction,
+  { key, name }: Spec,
+  [before, value]: readonly [string | undefined, string],
+): string | null {
+  if (before === undefined || before === value) return value;
+  if (key === null) return name === "reason" ? `${before}; ${value}` : null;
+  return params[key]?.isList === true ? `${before},${value}` : null;
 }
 
 const flagPattern = /^(?:--([^=]+)|-([A-Za-z]))(?:=(.*))?$/s;

@@ -1,0 +1,27 @@
+// Parses command-line options as node:util does, but never drops the value of a repeated option.
+import { type ParseArgsConfig, parseArgs } from "node:util";
+
+/** Their values are lists with commas between, so repeating one adds to the list. */
+const listOptions: readonly string[] = ["--namespaces", "--kinds", "--groups", "--users", "--on-call"];
+
+/** One value for all that an option was given. Throws a usage error, with a code like those of `parseArgs`. */
+export function mergeOptionValues(option: string, values: readonly string[]): string | undefined {
+  const distinct = [...new Set(values)];
+  if (distinct.length <= 1) return distinct[0];
+  if (listOptions.includes(option)) return distinct.join(",");
+  // The values are not repeated: one may be an address with a password.
+  const error = new Error(`${option} is given more than once, and takes only one value. Keep one.`);
+  throw Object.assign(error, { code: "ERR_PARSE_ARGS_REPEATED_OPTION" });
+}
+
+export function parseOptions<T extends ParseArgsConfig>(config: T): ReturnType<typeof parseArgs<T>> {
+  const parsed = parseArgs(config);
+  const untyped: ParseArgsConfig = config;
+  const given = parseArgs({ ...untyped, tokens: true }).tokens.filter((token) => token.kind === "option");
+  for (const [name, tokens] of Map.groupBy(given, (token) => token.name)) {
+    const values = tokens.flatMap(({ value }) => value ?? []);
+    if (values.length > 1 && config.options?.[name]?.multiple !== true)
+      Object.assign(parsed.values, { [name]: mergeOptionValues(`--${name}`, values) });
+  }
+  return parsed;
+}
