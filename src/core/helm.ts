@@ -9,6 +9,24 @@ export interface ReleaseName {
   readonly name: string;
 }
 
+/** The values that an upgrade changes. They hold no credentials. */
+export interface SetValues {
+  /** An integer beyond 2^53 is the text of its digits. */
+  readonly set: JsonObject;
+  /** The dotted paths in `set` that are integers. */
+  readonly integers: readonly string[];
+}
+
+/**
+ * Which whole numbers among the stored values are integers to Helm; the others are floats. A release stores JSON, which does not say.
+ * `most`: all but those that the manifest prints as floats. `large`: of these, the ones from a million up.
+ */
+export type StoredIntegers = "most" | "large" | "all" | "none";
+
+export interface NumberTypes extends Pick<SetValues, "integers"> {
+  readonly stored: StoredIntegers;
+}
+
 export interface ReleaseChange extends ReleaseName {
   readonly kind: "release";
   readonly cluster: string;
@@ -19,6 +37,8 @@ export interface ReleaseChange extends ReleaseName {
   readonly base: number;
   /** The values that an upgrade changes. They hold no credentials. */
   readonly set: JsonObject;
+  /** Of an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
+  readonly numberTypes?: NumberTypes;
   /** A keyed hash of the manifests, hooks and values that Helm must store. */
   readonly fingerprint: string;
   /** The objects that differ. Helm makes the calls, so `call` has no body. */

@@ -31,3 +31,6 @@ export function withSecretValues(values: JsonObject, replace: (text: string) => 
   };
   return inMap(values, false);
 }
+
+/** Helm's `--set` takes larger digits as text. */
+export const isInt64 = (digits: string): boolean => BigInt.asIntN(64, BigInt(digits)) === BigInt(digits);

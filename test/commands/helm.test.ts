@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { helmSample, revisionSecret, type SampleRevision } from "../../demo/cluster/seed/helm.ts";
 import { systemClock } from "../../src/clock.ts";
 import { sameAs } from "../../src/commands/helm/parts/same-as.ts";
-import { readSet } from "../../src/commands/helm/parts/set-values.ts";
+import { mergeAssignments, readSet, readSetString } from "../../src/commands/helm/parts/set-values.ts";
 import { helmRollback } from "../../src/commands/helm/rollback.ts";
 import { helmStatus } from "../../src/commands/helm/status.ts";
 import { releaseIn } from "../../src/core/helm.ts";
@@ -22,7 +22,9 @@ import { Api, usualTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { approvedWrites } from "../../src/integrations/kubernetes/helm/approved-writes.ts";
 import { chartFiles } from "../../src/integrations/kubernetes/helm/chart.ts";
+import { integerArgs, typingsToTry } from "../../src/integrations/kubernetes/helm/integers.ts";
 import { type HelmWrite, turnedDown, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
+import { changedTemplates } from "../../src/integrations/kubernetes/helm/same-render.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
 import { helmReleaseJudge } from "../../src/kubernetes/judges/helm-release.ts";
 import { type Bench, openBench } from "./bench.ts";
@@ -186,10 +188,72 @@ test("a rule on the images of `set image` sees those of an upgrade", async () =>
   });
 });
 
+function merged(set: string, setString = "") {
+  const [typed, texts] = [readSet(set), setString === "" ? [] : readSetString(setString)];
+  assert.ok(!isRefusal(typed) && !isRefusal(texts));
+  const values = mergeAssignments([...typed, ...texts]);
+  assert.ok(!isRefusal(values));
+  return values;
+}
+
+test("a later value and --set-string override as in Helm, and what they override is named", () => {
+  const { set, integers, overridden } = merged("a=1,b.c=2,a=3,b=4,tag=5", "tag=6,on=true");
+  assert.deepEqual(set, { a: 3, b: 4, tag: "6", on: "true" });
+  assert.deepEqual(integers, ["a", "b"]);
+  assert.deepEqual(
+    overridden.map(({ text }) => text),
+    ["a=1", "b.c=2", "tag=5"],
+  );
+});
+
+test("Guarantee (delivery): Helm gets stored integers as integers, and no secret number among its arguments", () => {
+  const config = {
+    "a.b/c": 7,
+    ports: [{ n: 80 }],
+    size: 5_000_000,
+    build: 31_000_001,
+    ratio: 0.5,
+    old: 1,
+    db: { password: 4711 },
+  };
+  const release = { config, manifest: "size: 5e+06\nbuild: 31000001" };
+  assert.deepEqual(integerArgs(release, { old: 2 }, { integers: ["old"], stored: "most" }), [
+    "--set=a\\.b\\/c=7",
+    "--set=ports[0].n=80",
+    "--set=build=31000001",
+    "--set=old=2",
+  ]);
+  assert.deepEqual(typingsToTry({ config: { tag: "v1" } }), ["most"]);
+});
+
+test("a render differs from the stored manifest in anything but blank lines and the revision", () => {
+  const release = (text: string) => ({ version: 4, manifest: `---\n# Source: a.yaml\n${text}` });
+  assert.deepEqual(changedTemplates(release("job: run-2\n\n"), release("job: run-5")), []);
+  assert.deepEqual(changedTemplates(release("tag: 31000001"), release("tag: 3.1000001e+07")), ["a.yaml"]);
+  assert.deepEqual(changedTemplates(release("replicas: 2"), release("replicas: 3")), ["a.yaml"]);
+});
+
 test("--set reads values as Helm does, and takes no credential", () => {
-  const text = "a.b=1,a.c=1.10,auth.enabled=false,d=null";
-  assert.deepEqual(readSet(text), { text, values: { a: { b: 1, c: "1.10" }, auth: { enabled: false }, d: null } });
-  for (const wrong of ["db.password=hunter2", "url=postgres://me:hunter2@db", "hunter2", "a[0]=hunter2"]) {
+  const { set, integers } = merged(
+    "a.b=1,a.c=1.10,auth.enabled=false,d=null,e=007,f=-07,g=9007199254740993,h=9223372036854775808",
+  );
+  assert.deepEqual(set, {
+    a: { b: 1, c: "1.10" },
+    auth: { enabled: false },
+    d: null,
+    e: "007",
+    f: -7,
+    g: "9007199254740993",
+    h: "9223372036854775808",
+  });
+  assert.deepEqual(integers, ["a.b", "f", "g"]);
+  for (const wrong of [
+    "db.password=hunter2",
+    "url=postgres://me:hunter2@db",
+    "hunter2",
+    "a[0]=hunter2",
+    'a="hunter2"',
+  ]) {
     const read = readSet(wrong);
     assert.ok(isRefusal(read) && !said(read).includes("hunter2"), wrong);
   }

@@ -1,11 +1,11 @@
 // `helm upgrade`: the stored chart of a release, with some values changed.
 import { defineChange } from "../../core/action.ts";
-import { flagOf } from "../../core/params.ts";
-import type { Draft } from "../../core/plan.ts";
+import { listFlagOf } from "../../core/params.ts";
+import type { Draft, Invocation } from "../../core/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { findChangeable, helmAccess, planRelease, whyNotDeployed } from "./parts/plan.ts";
-import { releaseParams } from "./parts/release.ts";
-import { readSet, setExample } from "./parts/set-values.ts";
+import { type ReleaseArgs, releaseParams } from "./parts/release.ts";
+import { type Assignment, mergeAssignments, readSet, readSetString, setExample } from "./parts/set-values.ts";
 
 export const helmUpgrade = defineChange({
   name: "helm upgrade",
@@ -16,18 +16,25 @@ export const helmUpgrade = defineChange({
   schema: 1,
   access: helmAccess,
   summary: "Change values of a Helm release, keeping its chart",
-  examples: ["helm upgrade blog --set replicas=3 -n web"],
+  examples: [
+    "helm upgrade blog --set replicas=3 -n web",
+    "helm upgrade blog --set replicas=3 --set-string image.tag=20260105 -n web",
+  ],
   params: {
     ...releaseParams,
-    set: flagOf({ usage: "KEY=VALUE", summary: "the values, with commas between" }, readSet),
+    set: listFlagOf({ usage: "KEY=VALUE", summary: "the values, with commas between" }, readSet),
+    setString: listFlagOf({ usage: "KEY=VALUE", summary: "values that stay text, such as 123 or true" }, readSetString),
   },
   needs: ["clusters", "manifests"],
-  observe: async (ports, { set, ...args }): Promise<Draft | Refusal> => {
-    if (set === undefined) return refuse("missing-argument", "--set is missing.", setExample);
+  observe: async (ports, { set = [], setString = [], ...args }): Promise<Draft | Refusal> => {
+    const all = [...set, ...setString];
+    if (all.length === 0) return refuse("missing-argument", "--set is missing.", setExample);
+    const values = mergeAssignments(all);
+    if (isRefusal(values)) return values;
     const found = await findChangeable(ports, args);
     if (isRefusal(found)) return found;
     const { helm, newest, words } = found;
-    const next = whyNotDeployed(found) ?? (await helm.render(newest, set.values));
+    const next = whyNotDeployed(found) ?? (await helm.render(newest, values));
     if (isRefusal(next)) return next;
     if (next.fingerprint === found.current.fingerprint)
       return refuse(
@@ -35,16 +42,27 @@ export const helmUpgrade = defineChange({
         `${found.title} has these values already.`,
         `Its values: \`/ops helm values ${words}\``,
       );
-    const again = await helm.render(newest, set.values);
-    if (isRefusal(again)) return again;
-    if (again.fingerprint !== next.fingerprint)
-      return refuse(
-        "unstable-dry-run",
-        `The chart of ${found.title} renders differently each time, so nobody can approve the result.`,
-        "Give its random or time-based fields fixed values, or upgrade it from the chart's source.",
-      );
-    const title = `Upgrade ${found.title} with ${set.text}`;
-    return planRelease(found, { action: "upgrade", base: newest.revision, set: set.values, next, title });
+    const planned = await planRelease(found, {
+      action: "upgrade",
+      base: newest.revision,
+      set: values.set,
+      numberTypes: next.numberTypes,
+      next,
+      title: `Upgrade ${found.title} with ${values.applied.map(formatAssignment).join(",")}`,
+    });
+    if (isRefusal(planned)) return planned;
+    const highlights = values.overridden.map(({ flag, text }) => `${flag} ${text} is overridden by another value.`);
+    // A rule on the argument `set` must hold for --set-string too.
+    const decidedAs = {
+      verb: "helm upgrade",
+      args: { ...typedArgs(args), set: all.map(({ text }) => text).join(",") },
+    };
+    return { ...planned, highlights, ...(setString.length === 0 ? {} : { decidedAs }) };
   },
   decide: (planned) => planned,
 });
+
+const formatAssignment = ({ flag, text }: Assignment): string => (flag === "--set" ? text : `${text} (as text)`);
+
+const typedArgs = (args: ReleaseArgs): Invocation["args"] =>
+  Object.fromEntries(Object.entries(args).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])));

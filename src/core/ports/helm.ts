@@ -1,6 +1,6 @@
 // The Helm releases of one cluster, with the caller's rights. Only `render` and `run` need the `helm` program.
 
-import type { ReleaseChange, ReleaseName } from "../helm.ts";
+import type { NumberTypes, ReleaseChange, ReleaseName, SetValues } from "../helm.ts";
 import type { JsonObject } from "../json.ts";
 import type { KubeObject } from "../kube.ts";
 import type { Refusal } from "../refusal.ts";
@@ -42,6 +42,11 @@ export interface ReleaseContent extends RevisionSummary {
   readonly fingerprint: string;
 }
 
+export interface RenderedRelease extends ReleaseContent {
+  /** `run` needs them for the same result. */
+  readonly numberTypes: NumberTypes;
+}
+
 export interface HelmRun {
   readonly requestId: string;
   readonly requester: string;
@@ -60,8 +65,11 @@ export interface Helm {
   show(object: KubeObject): KubeObject;
   showValues(values: JsonObject): JsonObject;
   whyNoProgram(): Refusal | null;
-  /** The stored chart with these values changed. Writes nothing. */
-  render(head: RevisionHead, set: JsonObject): Promise<ReleaseContent | Refusal>;
+  /**
+   * The stored chart with these values changed. Writes nothing. Refuses if the unchanged values do not give the stored manifest,
+   * or if two renders differ.
+   */
+  render(head: RevisionHead, values: SetValues): Promise<RenderedRelease | Refusal>;
   /**
    * Runs Helm to its end, with the caller's role. Gives its error without secrets, or null. Only `history` tells what was stored.
    * A second rollback or upgrade for the same change writes nothing; a second test runs again.

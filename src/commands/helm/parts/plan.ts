@@ -38,7 +38,7 @@ export function whyNotDeployed({ newest, title, words }: FoundRelease): Refusal 
   return refuse("unsupported-strategy", says, `Roll it back first: \`/ops helm rollback ${words}\``);
 }
 
-interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set"> {
+interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "numberTypes"> {
   readonly next: ReleaseContent;
   readonly title: string;
 }
@@ -89,7 +89,7 @@ async function hooksOf(found: FoundRelease, { action, next }: Wanted): Promise<H
 
 function releaseChange(
   { cluster: { info }, newest, helm }: FoundRelease,
-  { action, base, set, next }: Wanted,
+  { action, base, set, numberTypes, next }: Wanted,
   { all, hooks }: { readonly all: readonly Touched[]; readonly hooks: Hooks },
 ): ReleaseChange {
   const { name, namespace, revision, uid } = newest;
@@ -106,6 +106,7 @@ function releaseChange(
   return {
     kind: "release",
     ...{ cluster, namespace, name, action, base, set, from: { revision, uid }, fingerprint: next.fingerprint },
+    ...(numberTypes === undefined ? {} : { numberTypes }),
     objects: changed.map(({ change }) => withShown(change)),
     hooks: hooks.map(withShown),
     unchanged: all.filter((one) => !changed.includes(one)).map(({ change }) => change.object),

@@ -1,8 +1,14 @@
 // The Helm port of one cluster for one caller.
 
-import { type ReleaseChange, type ReleaseName, revisionAfter } from "../../../core/helm.ts";
+import {
+  type ReleaseChange,
+  type ReleaseName,
+  releaseWords,
+  revisionAfter,
+  type SetValues,
+} from "../../../core/helm.ts";
 import { type JsonObject, mapAt } from "../../../core/json.ts";
-import type { Helm, HelmRun, ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";
+import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact, redactJson } from "../../../core/secrets.ts";
 import { mergedValues, withSecretValues } from "../../../kubernetes/helm-values.ts";
@@ -12,8 +18,10 @@ import { parsed } from "../request.ts";
 import { approvedWrites } from "./approved-writes.ts";
 import { chartFiles } from "./chart.ts";
 import { contentOf, summaryOf, type Unpacking } from "./content.ts";
+import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
 import { turnedDown, withProxy } from "./proxy.ts";
+import { type ReleasePlace, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
 import { historyOf, releasesIn, storedRelease } from "./stored.ts";
 
 export interface HelmParts extends Unpacking {
@@ -44,7 +52,7 @@ export function openHelm(parts: HelmParts): Helm {
     showValues: (values) =>
       redactJson(known.hide(withSecretValues(values, (text) => tagOf(key, "", Buffer.from(text))))),
     whyNoProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
-    render: (head, set) => render(parts, head, set),
+    render: (head, values) => render(parts, head, values),
     run: (change, how) => run(parts, change, how),
   };
 }
@@ -57,12 +65,23 @@ function noProgram(): Refusal {
   );
 }
 
-async function render(parts: HelmParts, head: RevisionHead, set: JsonObject): Promise<ReleaseContent | Refusal> {
-  const program = findHelm(parts.searchPath);
-  if (program === null) return noProgram();
+async function render(parts: HelmParts, head: RevisionHead, values: SetValues): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
-  const call = upgradeCall(head, release, set);
+  const place = { ...head, cluster: parts.reader.cluster };
+  const rendered = await renderUpgrade(
+    { place, release, dryRun: (upgrade) => dryRun(parts, place, upgrade), key: parts.key },
+    values,
+  );
+  if (isRefusal(rendered)) return rendered;
+  const content = await contentOf(rendered.release, parts);
+  return isRefusal(content) ? content : { ...content, numberTypes: rendered.numberTypes };
+}
+
+async function dryRun(parts: HelmParts, place: ReleasePlace, upgrade: Upgrade): Promise<JsonObject | Refusal> {
+  const program = findHelm(parts.searchPath);
+  if (program === null) return noProgram();
+  const call = upgradeCall(place, upgrade);
   if (isRefusal(call)) return call;
   const args = [...call.args, "--dry-run=server", "--output=json"];
   const readOnly = { api: parts.reader, write: async () => turnedDown("a dry run writes nothing") };
@@ -70,11 +89,11 @@ async function render(parts: HelmParts, head: RevisionHead, set: JsonObject): Pr
     runProgram(program, server, { ...call, args, withinMs: renderWithinMs }),
   );
   const rendered = error === null ? parsed(output) : undefined;
-  if (rendered !== undefined) return contentOf(mapAt(rendered), parts);
+  if (rendered !== undefined) return mapAt(rendered);
   return refuse(
     "bad-argument",
-    `Helm can't render ${head.name} with these values: ${await safeError(parts, error ?? "it printed no release", [release])}`,
-    `Its values: \`/ops helm values ${head.name} -n ${head.namespace} --cluster ${parts.reader.cluster} --all\``,
+    `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release", [upgrade.base])}`,
+    `Its values: \`/ops helm values ${releaseWords(place)} --all\``,
   );
 }
 
@@ -95,13 +114,13 @@ async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promi
 }
 
 function callOf(change: ReleaseChange, base: JsonObject): HelmCall | Refusal {
-  const { action, name, namespace } = change;
-  if (action === "upgrade") return upgradeCall(change, base, change.set);
+  const { action, name, namespace, set, numberTypes = { integers: [], stored: "none" } } = change;
+  if (action === "upgrade") return upgradeCall(change, { base, set, numberTypes });
   const more = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
   return { args: [action, name, ...more, `--namespace=${namespace}`], withinMs: runWithinMs };
 }
 
-function upgradeCall({ name, namespace }: ReleaseName, base: JsonObject, set: JsonObject): HelmCall | Refusal {
+function upgradeCall({ name, namespace }: ReleaseName, { base, set, numberTypes }: Upgrade): HelmCall | Refusal {
   const chart = chartFiles(base);
   if (isRefusal(chart)) return chart;
   const args = [
@@ -111,6 +130,7 @@ function upgradeCall({ name, namespace }: ReleaseName, base: JsonObject, set: Js
     `--namespace=${namespace}`,
     "--reset-values",
     "--values=-",
+    ...integerArgs(base, set, numberTypes),
     ...applyFlags(base),
   ];
   return { args, chart, values: mergedValues(mapAt(base, "config"), set), withinMs: runWithinMs };

@@ -6,7 +6,7 @@ import { requestAnnotation } from "../../../core/kube.ts";
 import type { RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import { helmReleaseIn, mostReleaseBytes } from "../helm-manifest.ts";
+import { configDigitsIn, helmReleaseIn, mostReleaseBytes } from "../helm-manifest.ts";
 
 export const requesterAnnotation = "countersign.dev/requester";
 const asMetadata = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
@@ -64,7 +64,7 @@ function headIn(secret: Json): readonly RevisionHead[] {
   ];
 }
 
-/** The whole release, secrets included. */
+/** The whole release, secrets included. `configDigits` has the exact digits of the values that JavaScript rounds. */
 export async function storedRelease(
   api: Api,
   { namespace, name, revision }: ReleaseName & { readonly revision: number },
@@ -73,7 +73,10 @@ export async function storedRelease(
   if (isRefusal(body)) return body;
   const release = helmReleaseIn(textAt(body, "data", "release"));
   // No release has a `kind`; with one, it could pass for a refusal.
-  if (release?.name === name && release.namespace === namespace && !("kind" in release)) return release;
+  if (release?.name === name && release.namespace === namespace && !("kind" in release)) {
+    const isRounded = /[:,[]-?\d{16}/.test(JSON.stringify(mapAt(release, "config")));
+    return { ...release, configDigits: isRounded ? configDigitsIn(textAt(body, "data", "release")) : {} };
+  }
   return refuse(
     "no-such-revision",
     `Revision ${revision} of Helm release ${name} is missing, damaged or larger than ${mostReleaseBytes / 1e6} MB.`,

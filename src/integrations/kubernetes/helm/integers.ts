@@ -1,0 +1,93 @@
+// Passes integers to Helm as `--set` arguments. Helm reads every number in a values file as a float, and prints 1000000 as 1e+06.
+import type { NumberTypes, StoredIntegers } from "../../../core/helm.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json.ts";
+import { isInt64, mergedValues, withSecretValues } from "../../../kubernetes/helm-values.ts";
+
+type Path = readonly (string | number)[];
+
+interface WholeNumber {
+  readonly path: Path;
+  readonly value: number;
+}
+
+/** From here on, Go prints a float with an exponent. */
+const exponentFrom = 1e6;
+/** Well below what Linux allows for the arguments of a program. */
+const maxArguments = 2_000;
+
+export function integerArgs(
+  release: JsonObject,
+  set: JsonObject,
+  { integers, stored }: NumberTypes,
+): readonly string[] {
+  const typed = integers.map((path) => `--set=${path}=${String(at(set, ...path.split(".")))}`);
+  return [...storedArgs(release, set, stored), ...typed];
+}
+
+/** The likeliest first, and no two that would make the same call. */
+export function typingsToTry(release: JsonObject): readonly StoredIntegers[] {
+  const all = (["most", "large", "all", "none"] as const).map((one) => ({
+    one,
+    args: storedArgs(release, {}, one).join("\n"),
+  }));
+  return all.filter(({ args }, index) => all.findIndex((other) => other.args === args) === index).map(({ one }) => one);
+}
+
+function storedArgs(release: JsonObject, set: JsonObject, stored: StoredIntegers): readonly string[] {
+  if (stored === "none") return [];
+  const config = mapAt(release, "config");
+  const kept = mergedValues(config, set);
+  // Other processes can read arguments, so a number under a secret name stays on standard input.
+  const numbers = wholeNumbersIn(
+    withSecretValues(config, () => ""),
+    [],
+  ).filter(({ path, value }) => at(kept, ...path) === value && at(set, ...path) === undefined);
+  const printed = printedNumbers(release);
+  const isInteger = ({ value }: WholeNumber): boolean =>
+    stored === "all" || (Math.abs(value) < exponentFrom ? stored === "most" : !printed.floats.has(Math.abs(value)));
+  return numbers
+    .filter(isInteger)
+    .slice(0, maxArguments)
+    .flatMap(({ path, value }) => {
+      const digits = digitsOf(release, { path, value }, printed);
+      return isInt64(digits) ? [`--set=${formatPath(path)}=${digits}`] : [];
+    });
+}
+
+function wholeNumbersIn(value: Json, path: Path): readonly WholeNumber[] {
+  if (typeof value === "number") return Number.isInteger(value) ? [{ path, value }] : [];
+  if (!isJsonObject(value)) return listAt(value).flatMap((item, index) => wholeNumbersIn(item, [...path, index]));
+  return Object.entries(value).flatMap(([key, item]) =>
+    /^\P{C}+$/u.test(key) ? wholeNumbersIn(item, [...path, key]) : [],
+  );
+}
+
+/** Source: helm pkg/strvals. */
+const formatPath = (path: Path): string =>
+  path
+    .map((step) => (typeof step === "number" ? `[${step}]` : `.${step.replaceAll(/[^\w-]/gu, "\\$&")}`))
+    .join("")
+    .slice(1);
+
+interface Printed {
+  /** Without their signs. */
+  readonly floats: ReadonlySet<number>;
+  readonly longIntegers: readonly string[];
+}
+
+function printedNumbers(release: JsonObject): Printed {
+  const text = [release, ...listAt(release, "hooks")].map((one) => textAt(one, "manifest")).join("\n");
+  return {
+    floats: new Set(text.match(/\d(?:\.\d{1,17})?e\+\d\d/g)?.map(Number)),
+    longIntegers: [...new Set(text.match(/(?<!\d)\d{16,19}(?!\d)/g))],
+  };
+}
+
+/** Beyond 2^53, Helm rounds the stored value in each rollback and test. The manifest keeps the digits. */
+function digitsOf(release: JsonObject, { path, value }: WholeNumber, { longIntegers }: Printed): string {
+  if (Number.isSafeInteger(value)) return String(value);
+  const stored = textAt(release, "configDigits", ...path) || String(BigInt(value));
+  const sign = value < 0 ? "-" : "";
+  const printed = longIntegers.map((digits) => sign + digits).filter((digits) => Number(digits) === value);
+  return printed.includes(stored) ? stored : (printed[0] ?? stored);
+}
