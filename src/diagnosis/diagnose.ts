@@ -1,7 +1,9 @@
 // What is wrong, and since when: pure, from facts alone.
 
+import { rolloutState, standingWords } from "../kubernetes/argo-rollout.ts";
 import { workloadState } from "../kubernetes/health.ts";
 import { causes as known } from "./causes/index.ts";
+import { isArgoRollout } from "./custom.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
 import { isPastable } from "./pastable.ts";
@@ -80,6 +82,12 @@ const withEffects = (one: Ranked): readonly Finding[] => [one, ...one.explains];
 
 function rolloutOf({ target, get }: World): string | null {
   const workload = target === null ? undefined : get(target);
+  if (workload !== undefined && isArgoRollout(workload)) {
+    const state = rolloutState(workload);
+    return state.isStable || state.isAborted
+      ? null
+      : `Rollout ${target?.name} is not fully promoted. ${standingWords(state).slice(0, -1)}`;
+  }
   if (workload === undefined || !["Deployment", "StatefulSet", "DaemonSet"].includes(String(workload.kind)))
     return null;
   const { health, says } = workloadState(workload);

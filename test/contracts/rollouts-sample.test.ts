@@ -5,7 +5,8 @@ import { namespace as namespaceOf } from "../../demo/cluster/seed/workload.ts";
 import { grantPrinted, startLinkedTown } from "../support/linked.ts";
 import { pace } from "../support/procedures.ts";
 import { oneApproval } from "../support/talk.ts";
-import { expiringClock, livingPods, namespace, rolloutContract, viewers } from "./rollouts.ts";
+import { expiringClock, livingPods, namespace, type RolloutBed, rolloutContract, viewers } from "./rollouts.ts";
+import { workloadRefContract } from "./workload-ref.ts";
 
 test("Guarantee (delivery): A change of a Rollout is done only after its controller has acted on it", async (t) => {
   const place = await startLinkedTown(t, { config: oneApproval });
@@ -15,12 +16,14 @@ test("Guarantee (delivery): A change of a Rollout is done only after its control
   const { clock, expire } = expiringClock();
   await place.startBot({ pace, clock });
   const labels = { "argo-rollouts.argoproj.io/controller-instance-id": "gone" };
-  await rolloutContract(t, {
+  const bed: RolloutBed = {
     ...{ place, expire },
     put: (object) => objects.put(object),
     edit: (kind, name, patch) => objects.edit({ kind, namespace, name }, patch),
     get: async (kind, name) => JSON.parse(JSON.stringify(objects.get({ kind, namespace, name }))),
     pods: async (name) => livingPods(JSON.parse(JSON.stringify(objects.list("Pod", namespace))), name),
     stopController: () => objects.edit({ kind: "Rollout", namespace, name: "web" }, { metadata: { labels } }),
-  });
+  };
+  await workloadRefContract(t, bed);
+  await rolloutContract(t, bed);
 });

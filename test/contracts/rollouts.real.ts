@@ -16,7 +16,8 @@ import { linkedPeople, linkOf, printedRights, withMapping } from "../support/lin
 import { pace } from "../support/procedures.ts";
 import { oneApproval } from "../support/talk.ts";
 import { ana, ben, startPlace } from "../support/town.ts";
-import { expiringClock, livingPods, namespace, rolloutContract, viewers } from "./rollouts.ts";
+import { expiringClock, livingPods, namespace, type RolloutBed, rolloutContract, viewers } from "./rollouts.ts";
+import { workloadRefContract } from "./workload-ref.ts";
 
 let cluster: TestCluster;
 before(async () => {
@@ -81,7 +82,8 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
     "--bot",
     `${namespace}/bot`,
   ]);
-  const needed = /"name":"countersign(:acts|:approved:(promote|abort|retry|undo|pause|resume|restart))?"/;
+  const needed =
+    /"name":"countersign(:acts|:approved:(promote|abort|retry|undo|pause|resume|restart|rollback|set-image|scale))?"/;
   const items = [...rights.filter((one) => needed.test(JSON.stringify(one.metadata))), ...viewers("oidc:releasers")];
   const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
   await send(list.replaceAll(/"name":"countersign(:acts)?"/g, `"name":"${namespace}$1"`), "apply");
@@ -92,14 +94,16 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
   const { clock, expire } = expiringClock();
   const { port } = await place.startBot({ knownOf: linkedPeople(links), pace, clock });
   await enforceByWebhook(t, cluster, { namespace, port });
-  await rolloutContract(t, {
+  const bed: RolloutBed = {
     ...{ place, expire },
     put: (object) => send(JSON.stringify(object), "create"),
     edit: (kind, name, patch) => there("patch", kind, name, "--type=merge", "-p", JSON.stringify(patch)),
     get: async (kind, name) => JSON.parse(await there("get", kind, name, "-o", "json")),
     pods: async (name) => livingPods(JSON.parse(await there("get", "pods", "-o", "json")).items, name),
     stopController: () => controller.stop(),
-  });
+  };
+  await workloadRefContract(t, bed);
+  await rolloutContract(t, bed);
   const writers = (await cluster.auditEvents())
     .filter(({ user, verb }) => user.username === `system:serviceaccount:${namespace}:bot` && verb === "patch")
     .map(({ impersonatedUser }) => impersonatedUser?.username);

@@ -9,8 +9,9 @@ import { draft, patchOf, spoken } from "../parts/change.ts";
 import { pauseRollout } from "../rollouts/parts/pausing.ts";
 import { patchRollouts } from "../rollouts/parts/plan.ts";
 import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
+import { useRollout } from "../rollouts/parts/use-rollout.ts";
+import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
 import { patchDeployments } from "./parts/access.ts";
-import { readWorkload } from "./parts/neighbours.ts";
 import { factsOfPause } from "./parts/template-facts.ts";
 import { pausable } from "./parts/workloads.ts";
 
@@ -32,8 +33,10 @@ export const pause = defineChange({
     }),
   },
   needs: ["clusters"],
-  observe: ({ clusters }, args) => readWorkload(clusters, args.target),
+  observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live) => {
+    const redirect = useRollout(live, "pause");
+    if (redirect !== null) return redirect;
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
       return refuse("already-so", `The rollout of ${name} is already paused.`, `To continue: \`/ops resume ${name}\``);

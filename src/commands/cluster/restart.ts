@@ -8,8 +8,9 @@ import { draft, patchOf, spoken } from "../parts/change.ts";
 import { patchRollouts } from "../rollouts/parts/plan.ts";
 import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
 import { restartAtOf, restartRollout } from "../rollouts/parts/restarting.ts";
+import { useRollout } from "../rollouts/parts/use-rollout.ts";
+import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
 import { patchWorkloads } from "./parts/access.ts";
-import { readWorkload } from "./parts/neighbours.ts";
 import { heldBack, rolloutOf } from "./parts/rollout.ts";
 import { templateFacts } from "./parts/template-facts.ts";
 import { workloads } from "./parts/workloads.ts";
@@ -39,8 +40,10 @@ export const restart = defineChange({
     }),
   },
   needs: ["clusters"],
-  observe: ({ clusters }, args) => readWorkload(clusters, args.target),
+  observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, _args, asking) => {
+    const redirect = useRollout(live, "restart");
+    if (redirect !== null) return redirect;
     const restartedAt = `${new Date(asking.requestedAt).toISOString().slice(0, 19)}Z`;
     if (at(live.object, "spec", "paused") === true) {
       return refuse(

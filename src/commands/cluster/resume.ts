@@ -10,8 +10,9 @@ import { draft, patchOf, spoken } from "../parts/change.ts";
 import { resumeRollout } from "../rollouts/parts/pausing.ts";
 import { patchRollouts } from "../rollouts/parts/plan.ts";
 import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
+import { useRollout } from "../rollouts/parts/use-rollout.ts";
+import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
 import { patchDeployments } from "./parts/access.ts";
-import { readWorkload } from "./parts/neighbours.ts";
 import { templateFacts } from "./parts/template-facts.ts";
 import { pausable } from "./parts/workloads.ts";
 
@@ -33,8 +34,10 @@ export const resume = defineChange({
     }),
   },
   needs: ["clusters"],
-  observe: ({ clusters }, args) => readWorkload(clusters, args.target),
+  observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, _args, asking) => {
+    const redirect = useRollout(live, "resume");
+    if (redirect !== null) return redirect;
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") !== true) {
       if (isRollout(live.ref))

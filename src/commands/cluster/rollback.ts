@@ -17,8 +17,10 @@ import {
 import { shortImage } from "../../kubernetes/images.ts";
 import { meaningOf, sameMeaning } from "../../kubernetes/normalise.ts";
 import { draft, jsonPatch, spoken, strategicMerge } from "../parts/change.ts";
+import { checkRolledOut, useRollout } from "../rollouts/parts/use-rollout.ts";
+import { readWithRollouts, type WorkloadWithRollouts } from "../rollouts/parts/workload-ref.ts";
 import { patchWorkloads } from "./parts/access.ts";
-import { readWorkload, type Workload } from "./parts/neighbours.ts";
+import type { Workload } from "./parts/neighbours.ts";
 import { listRevisions } from "./parts/revisions.ts";
 import { rolloutOf } from "./parts/rollout.ts";
 import { templateFacts } from "./parts/template-facts.ts";
@@ -32,7 +34,7 @@ const revision = {
 };
 
 interface Facts {
-  readonly live: Workload;
+  readonly live: WorkloadWithRollouts;
   /** Oldest first. */
   readonly revisions: readonly Revision[];
 }
@@ -56,7 +58,7 @@ export const rollback = defineChange({
   },
   needs: ["clusters"],
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
-    const live = await readWorkload(clusters, args.target);
+    const live = await readWithRollouts(clusters, args.target);
     if (isRefusal(live)) return live;
     const revisions = await listRevisions(clusters, live);
     return isRefusal(revisions) ? revisions : { live, revisions };
@@ -64,25 +66,31 @@ export const rollback = defineChange({
   decide: ({ live, revisions }, args) => {
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
-      return refuse(
-        "paused",
-        `The rollout of ${name} is paused, so a rollback would not start.`,
-        `First type \`/ops resume ${name}\``,
+      return (
+        useRollout(live, "rollback") ??
+        refuse(
+          "paused",
+          `The rollout of ${name} is paused, so a rollback would not start.`,
+          `First type \`/ops resume ${name}\``,
+        )
       );
     }
     const wanted = undoTarget(revisions, args.to);
     if (isRefusal(wanted))
-      return refuse(
-        wanted.code,
-        `${name}: ${wanted.message}`,
-        `${wanted.hint} Details: \`/ops history ${name}\``.trim(),
+      // A Rollout keeps revisions of its own, with other numbers.
+      return (
+        (args.to === undefined ? useRollout(live, "rollback") : null) ??
+        refuse(wanted.code, `${name}: ${wanted.message}`, `${wanted.hint} Details: \`/ops history ${name}\``.trim())
       );
     const current = revisions.at(-1);
     if (sameMeaning(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
-      return refuse(
-        "already-so",
-        `${name} already runs revision ${wanted.revision}.`,
-        `To choose another one: \`/ops history ${name}\``,
+      return (
+        checkRolledOut(live) ??
+        refuse(
+          "already-so",
+          `${name} already runs revision ${wanted.revision}.`,
+          `To choose another one: \`/ops history ${name}\``,
+        )
       );
     }
     const better = lastReady(revisions, mapAt(live.object, "spec", "template"));

@@ -1,23 +1,29 @@
 // `scale`: another number of replicas, by the scale subresource as kubectl does it.
 import { defineChange } from "../../core/action.ts";
-import { type JsonObject, numberAt, textAt } from "../../core/json.ts";
+import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube.ts";
 import { target, wholeNumber, wordOf } from "../../core/params.ts";
+import type { Draft } from "../../core/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RiskFact } from "../../core/risk.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claims.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
-import { draft, mergePatch, spoken } from "../parts/change.ts";
+import { draft, mergePatch, mergePatchWhile, spoken } from "../parts/change.ts";
 import { clusterOf, gone } from "../parts/live.ts";
+import { goalOf, patchRollouts } from "../rollouts/parts/plan.ts";
+import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
+import { formatRunBy, useRollout } from "../rollouts/parts/use-rollout.ts";
+import { readWithRollouts, type WorkloadWithRollouts } from "../rollouts/parts/workload-ref.ts";
 import { patchScales } from "./parts/access.ts";
-import { observationsOf, readWorkload, type Workload } from "./parts/neighbours.ts";
+import { observationsOf, type Workload } from "./parts/neighbours.ts";
 import { scalable } from "./parts/workloads.ts";
 
 const replicas = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };
 
 interface Facts {
-  readonly live: Workload;
+  readonly live: WorkloadWithRollouts;
+  /** Of a Rollout, the object itself. */
   readonly scale: KubeObject;
 }
 
@@ -27,17 +33,24 @@ export const scale = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: patchScales,
+  access: [...patchScales, patchRollouts],
   summary: "Set the number of replicas",
   examples: ["scale checkout 5", "scale shop/sts/cart 3 because of the sale"],
   params: {
-    target: target({ kinds: scalable, scope: "object", summary: "the workload" }),
+    target: target({
+      kinds: scalable,
+      otherwise: oneRollout.kinds,
+      scope: "object",
+      summary: "the workload or Rollout",
+    }),
     replicas: wordOf(replicas, wholeNumber(replicas)),
   },
   needs: ["clusters"],
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
-    const live = await readWorkload(clusters, args.target);
+    const live = await readWithRollouts(clusters, args.target);
     if (isRefusal(live)) return live;
+    if (isRollout(live.ref))
+      return { live, scale: { ...live.object, spec: { replicas: 1, ...mapAt(live.object, "spec") } } };
     const cluster = clusterOf(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const scaleObject = await cluster.readSub(live.ref, "scale");
@@ -46,6 +59,9 @@ export const scale = defineChange({
   },
   decide: ({ live, scale: current }, args, { isAhead }) => {
     const now = numberAt(current, 0, "spec", "replicas");
+    // A migration to a Rollout ends with the removal of the Deployment's own pods.
+    const redirect = now > 0 && args.replicas === 0 ? null : useRollout(live, "scale", String(args.replicas));
+    if (redirect !== null) return redirect;
     if (now === args.replicas && isAhead !== true) {
       return refuse(
         "already-so",
@@ -54,7 +70,7 @@ export const scale = defineChange({
       );
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
-    return draft({
+    const usual = draft({
       title: `Scale ${spoken(live.ref)} from ${now} to ${args.replicas} ${args.replicas === 1 ? "replica" : "replicas"}`,
       changes: [
         {
@@ -84,8 +100,21 @@ export const scale = defineChange({
       notes: controllerNotes(live.object, "update"),
       observations: observationsOf(live.neighbours),
     });
+    if (live.rollouts.length > 0) return ownPodsOnly(live, usual);
+    if (!isRollout(live.ref)) return usual;
+    const goals = [goalOf(live, { after: "scale", hash: "", replicas: args.replicas })];
+    return { ...usual, changes: [mergePatchWhile(live, body, [])], goals };
   },
 });
+
+function ownPodsOnly(live: WorkloadWithRollouts, usual: Draft): Draft {
+  return {
+    ...usual,
+    title: `${usual.title}, and leave the pods of its Rollout running`,
+    highlights: [`${formatRunBy(live)} Only the Deployment's own pods stop.`],
+    undo: { kind: "none", because: "apply the Deployment with its old replicas." },
+  };
+}
 
 /** Only what is true of this change: more pods disrupt none, and an autoscaler rests while there are no replicas. */
 function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from: number; to: number }) {

@@ -1,12 +1,14 @@
 // `set image`: other images for a workload's containers, as kubectl set image.
 import { defineChange } from "../../core/action.ts";
+import { orCommands } from "../../core/command-text.ts";
 import { listAt, textAt } from "../../core/json.ts";
 import { fullName, type KubeObject } from "../../core/kube.ts";
 import { rest, target } from "../../core/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { draft, patchOf, spoken } from "../parts/change.ts";
+import { checkRolledOut } from "../rollouts/parts/use-rollout.ts";
+import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
 import { patchWorkloads } from "./parts/access.ts";
-import { readWorkload } from "./parts/neighbours.ts";
 import { rolloutOf } from "./parts/rollout.ts";
 import { templateFacts } from "./parts/template-facts.ts";
 import { workloads } from "./parts/workloads.ts";
@@ -37,17 +39,20 @@ export const setImage = defineChange({
     }),
   },
   needs: ["clusters"],
-  observe: ({ clusters }, args) => readWorkload(clusters, args.target),
+  observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, args) => {
     const name = fullName(live.ref);
     const wanted = imagesOf(args.images, { containers: containersOf(live.object), name });
     if (isRefusal(wanted)) return wanted;
     const changed = wanted.filter((one) => one.image !== imageNow(live.object, one));
     if (changed.length === 0)
-      return refuse(
-        "already-so",
-        `${name} already runs ${wanted.map((one) => one.image).join(", ")}.`,
-        `Its health: \`/ops status ${name}\``,
+      return (
+        checkRolledOut(live) ??
+        refuse(
+          "already-so",
+          `${name} already runs ${wanted.map((one) => one.image).join(", ")}.`,
+          `Its health: \`/ops status ${name}\``,
+        )
       );
     const spec: Record<string, { name: string; image: string }[]> = {};
     for (const { list, name: container, image } of changed)
@@ -125,6 +130,18 @@ function imagesOf(text: string, { containers, name: workload }: Has): readonly C
         "bad-argument",
         `${workload} has no container “${name}”.`,
         `Its containers: ${containers.map((one) => one.name).join(", ")}`,
+      );
+    }
+    const earlier = [...wanted.values()].find((one) => one.name === name && one.image !== image);
+    if (earlier !== undefined) {
+      const others = pairs.filter((one) => !one.startsWith(`${name}=`));
+      const commands = [earlier.image, image].map((one) =>
+        ["set image", workload, ...others, `${name}=${one}`].join(" "),
+      );
+      return refuse(
+        "bad-argument",
+        `The container ${name} is given more than one image.`,
+        `Type ${orCommands(commands)}`,
       );
     }
     for (const one of named) wanted.set(`${one.list}/${one.name}`, { ...one, image });

@@ -18,6 +18,7 @@ import { shortImage } from "../../kubernetes/images.ts";
 import { clusterOf } from "../parts/live.ts";
 import { withAway } from "./parts/away.ts";
 import { expiriesToShow, withExpiries } from "./parts/expiries.ts";
+import { rowsToCheck, withRollouts } from "./parts/status-rollouts.ts";
 import { workloads } from "./parts/workloads.ts";
 
 interface Seen {
@@ -28,6 +29,7 @@ interface Seen {
   readonly overview: Overview | null;
   /** Whether that is only because the bot has just started. */
   readonly isLoading: boolean;
+  readonly notes?: readonly string[];
 }
 
 export const status = defineRead({
@@ -49,7 +51,7 @@ export const status = defineRead({
     const places = placesOf(clusters, args.target);
     if (isRefusal(places)) return places;
     const seen = places.map((place) => seenOf(place, place.on.overview(place.scope)));
-    if (seen.some((one) => one.overview === null)) return null;
+    if (seen.some(({ overview, scope }) => overview === null || rowsToCheck(overview, scope).length > 0)) return null;
     const { away } = told(seen, health.parts());
     return withAway(withExpiries(render(seen), seen, expiriesToShow(seen, checks)), away);
   },
@@ -82,7 +84,12 @@ async function lookOver(clusters: Clusters, target: Target): Promise<readonly Se
   const places = placesOf(clusters, target);
   if (isRefusal(places)) return places;
   const looked = await Promise.all(
-    places.map(async (place) => ({ place, overview: await place.on.lookOver(place.scope) })),
+    places.map(async (place) => {
+      const overview = await place.on.lookOver(place.scope);
+      if (overview === null || isRefusal(overview)) return { place, overview };
+      const corrected = await withRollouts(place.on, overview, place.scope);
+      return { place: { ...place, notes: corrected.notes }, overview: corrected.overview };
+    }),
   );
   const refused = looked.map(({ overview }) => overview).find((overview) => isRefusal(overview));
   const seen = looked.flatMap(({ place, overview }) => (isRefusal(overview) ? [] : [seenOf(place, overview)]));
@@ -143,7 +150,12 @@ function render(seen: readonly Seen[]): Message {
 
 function isSame(one: Seen, other: Seen | undefined): boolean {
   const { cluster, overview, isLoading } = one;
-  return other?.overview === overview && other.cluster === cluster && other.isLoading === isLoading;
+  return (
+    other?.overview === overview &&
+    other.cluster === cluster &&
+    other.isLoading === isLoading &&
+    (other.notes ?? []).join() === (one.notes ?? []).join()
+  );
 }
 
 function renderAnew(seen: readonly Seen[]): Message {
@@ -239,6 +251,7 @@ function known(one: Seen, overview: Overview): readonly Part[] {
     });
   if (bad.length > toldWhy)
     parts.push({ kind: "small", text: [`and ${bad.length - toldWhy} more unhealthy ones. To see why, name one.`] });
+  for (const note of (one.notes ?? []).slice(0, toldWhy)) parts.push({ kind: "small", text: [note] });
   parts.push(...troubledPods(overview, only === undefined));
   if (overview.troubled.length > listedPods)
     parts.push({ kind: "small", text: [`and ${overview.troubled.length - listedPods} more pods in trouble`] });

@@ -10,6 +10,7 @@ import { patchScales } from "../cluster/parts/access.ts";
 import { scalable } from "../cluster/parts/workloads.ts";
 import { scale } from "../cluster/scale.ts";
 import { spoken } from "../parts/change.ts";
+import { formatRunBy } from "../rollouts/parts/use-rollout.ts";
 
 const faults = [
   { name: "service-down", replicas: 0, symptom: "is down" },
@@ -71,6 +72,8 @@ export const startDrill = defineChange({
       );
     const before = numberAt(workload.scale, 0, "spec", "replicas");
     const another = "Choose another workload: `/ops status`";
+    if (workload.live.rollouts.length > 0)
+      return refuse("unsupported-strategy", `${formatRunBy(workload.live)} A drill can't scale a Rollout.`, another);
     if (before <= replicas)
       return refuse("already-so", `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`, another);
     const scaled = scale.decide(workload, { target: object, replicas }, asking);

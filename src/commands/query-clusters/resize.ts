@@ -11,6 +11,9 @@ import { counted } from "../cluster/pages/related.ts";
 import { patchScales } from "../cluster/parts/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { spoken } from "../parts/change.ts";
+import { patchRollouts } from "../rollouts/parts/plan.ts";
+import { isRollout, readRollout } from "../rollouts/parts/read.ts";
+import { useRollout } from "../rollouts/parts/use-rollout.ts";
 import { costOf } from "./parts/cost.ts";
 import { loadFor, queriesText, runsOn, type Seen } from "./parts/engine.ts";
 
@@ -21,7 +24,7 @@ export const resize = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: patchScales,
+  access: [...patchScales, patchRollouts],
   summary: "Set the number of workers, and show what they cost",
   examples: ["resize query-cluster to 6 because the queue is long", "resize data/etl to 4"],
   params: { target: scale.params.target, replicas: said("to", scale.params.replicas) },
@@ -29,17 +32,21 @@ export const resize = defineChange({
   async observe({ clusters, systems, policy, prices }, args, asking) {
     const workload = await scale.observe({ clusters }, args, asking);
     if (isRefusal(workload)) return workload;
+    // A Rollout's pod template may be in a Deployment.
+    const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
+    if (isRefusal(rollout)) return rollout;
+    const template = (rollout?.workload ?? workload.live).object;
     const server = enginesIn(systems).find((one) => runsOn(one, args.target));
     // Today's load says nothing of a later night.
     const load = server === undefined || asking.isAhead === true ? null : await loadFor(policy, server, asking.person);
-    return { workload, isEngine: server !== undefined, load, prices: prices(args.target.cluster) };
+    return { workload, template, isEngine: server !== undefined, load, prices: prices(args.target.cluster) };
   },
-  decide({ workload, isEngine, load, prices }, args, asking) {
-    const scaled = scale.decide(workload, args, asking);
+  decide({ workload, template, isEngine, load, prices }, args, asking) {
+    const scaled = useRollout(workload.live, "resize", `to ${args.replicas}`) ?? scale.decide(workload, args, asking);
     if (isRefusal(scaled)) return scaled;
-    const { ref, object } = workload.live;
+    const { ref } = workload.live;
     const [from, to] = [numberAt(workload.scale, 0, "spec", "replicas"), args.replicas];
-    const cost = costOf(object, [from, to], prices);
+    const cost = costOf(template, [from, to], prices);
     return {
       ...scaled,
       title: `Resize ${spoken(ref)} from ${from} to ${counted(to, isEngine ? "worker" : "replica")}`,

@@ -282,6 +282,8 @@ export interface Overview {
   readonly pods: PodCounts;
   /** Pods that are not well, worst first. */
   readonly troubled: readonly TroubledPod[];
+  /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
+  readonly rolloutNamespaces?: readonly string[];
   /** The soonest first. Absent where there is none that the caller may list. */
   readonly expiries?: readonly Expiry[];
 }

@@ -3,7 +3,7 @@ import type { Goal } from "../../core/plan.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 
-interface Following {
+export interface Following {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly progress: (step: Progress) => void;

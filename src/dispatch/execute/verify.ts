@@ -25,6 +25,7 @@ import type { Acting, Executing } from "./executing.ts";
 import { followDrain } from "./follow-drain.ts";
 import { followEndpoints } from "./follow-endpoints.ts";
 import { followStatus } from "./follow-status.ts";
+import { followTemplate, isTemplateGoal } from "./follow-template.ts";
 import { markLater } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
 import { followProcedure } from "./start-procedure.ts";
@@ -195,7 +196,12 @@ async function followOne(acting: Acting, goal: Goal, { request, signal, progress
   if (goal.kind === "endpoints") return followEndpoints(cluster, goal, { clock: deps.clock, signal });
   if (goal.kind === "drained")
     return followDrain(cluster, request.plan, { node: goal.object.name, clock: deps.clock, signal, progress });
-  if (goal.kind === "status") return followStatus(cluster, goal, { clock: deps.clock, signal, progress });
+  if (goal.kind === "status")
+    return (isTemplateGoal(goal) ? followTemplate : followStatus)(cluster, goal, {
+      clock: deps.clock,
+      signal,
+      progress,
+    });
   const outcome = await (isSet(goal)
     ? followSet(cluster, goal, { clock: deps.clock, signal, progress })
     : cluster.follow(goal, signal, progress));

@@ -29,6 +29,7 @@ import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import { podsOf, stayingNotes, trueOf, whicheverAreReady } from "./pods-that-stay.ts";
+import { throughRollouts } from "./through-rollouts.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
@@ -57,10 +58,12 @@ async function planOf(deps: Planning, ports: Ports, input: Preparing): Promise<P
   if (action.observe === undefined || action.decide === undefined) throw new Error(`${action.name} makes no plan`);
   const facts = await action.observe(only(ports, action.needs), args, asking);
   if (isRefusal(facts)) return facts;
-  const draft = action.decide(facts, args, asking);
-  if (isRefusal(draft)) return draft;
-  const changes = await previewAll(deps, ports.clusters, draft.changes);
+  const decided = action.decide(facts, args, asking);
+  if (isRefusal(decided)) return decided;
+  const changes = await previewAll(deps, ports.clusters, decided.changes);
   if (isRefusal(changes)) return changes;
+  const draft = await throughRollouts(ports.clusters, decided, changes);
+  if (isRefusal(draft)) return draft;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, asking);
   if (isRefusal(ownerNotes)) return ownerNotes;
   const noToken = await whyNoToken(ports.clusters, draft);

@@ -180,7 +180,9 @@ export class WorkloadCache {
     const broken = this.#sources.filter((source) => !source.live).map((source) => source.heardAt);
     // Broken: as old as the part that is longest unheard. Live: as fresh as the last word.
     const lastWord = Math.max(this.#answeredAt, ...this.#sources.map((source) => source.heardAt));
+    const withRollouts = [...this.#namespaces.values()].filter((rows) => rows.hasRolloutPods).map(({ name }) => name);
     return {
+      ...(withRollouts.length === 0 ? {} : { rolloutNamespaces: withRollouts }),
       asOf: Math.min(lastWord, ...broken),
       live: broken.length === 0 && this.#isAnswering,
       isPartial: false,

@@ -14,6 +14,7 @@ export class NamespaceRows {
   readonly workloads = new Map<string, KeptWorkload>();
   readonly #counter = new Counter();
   readonly #troubled = new Map<string, PodRow>();
+  #rolloutPods = 0;
   #rows: readonly WorkloadRow[] | null = null;
   #troubles: readonly Trouble[] | null = null;
 
@@ -25,6 +26,7 @@ export class NamespaceRows {
     this.removePod(pod.name);
     this.pods.set(pod.name, pod);
     this.#counter.add(pod, 1);
+    if (pod.workload.startsWith("Rollout/")) this.#rolloutPods += 1;
     if (pod.reason === "") return;
     this.#troubled.set(pod.name, pod);
     this.#troubles = null;
@@ -35,6 +37,7 @@ export class NamespaceRows {
     if (old === undefined) return;
     this.pods.delete(name);
     this.#counter.add(old, -1);
+    if (old.workload.startsWith("Rollout/")) this.#rolloutPods -= 1;
     if (this.#troubled.delete(name)) this.#troubles = null;
   }
 
@@ -49,6 +52,10 @@ export class NamespaceRows {
 
   get isEmpty(): boolean {
     return this.pods.size === 0 && this.workloads.size === 0;
+  }
+
+  get hasRolloutPods(): boolean {
+    return this.#rolloutPods > 0;
   }
 
   counts(): PodCounts {

@@ -1,6 +1,7 @@
 // Pods as the cache keeps them: a few words each, so that ten thousand of them are a few megabytes.
 import { at, type JsonObject, listAt, textAt } from "../../core/json.ts";
 import type { PodCounts, TroubledPod } from "../../core/ports/clusters.ts";
+import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
 import { podState } from "../../kubernetes/pod-trouble.ts";
 
 export interface PodRow {
@@ -50,15 +51,16 @@ export function podRow(pod: JsonObject, words: Words, mark: number): PodRow {
   };
 }
 
-/** A ReplicaSet of a Deployment is named after it and the template's hash, which the pod has as a label. */
+/** A ReplicaSet of a Deployment or Rollout is named after it and the template's hash, which the pod has as a label. */
 function workloadOf(pod: JsonObject): string {
   const owner = listAt(pod, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
   if (owner === undefined) return "";
   const kind = textAt(owner, "kind");
   const name = textAt(owner, "name");
-  const hash = textAt(pod, "metadata", "labels", "pod-template-hash");
+  const ofRollout = textAt(pod, "metadata", "labels", rolloutHash);
+  const hash = ofRollout || textAt(pod, "metadata", "labels", "pod-template-hash");
   if (kind !== "ReplicaSet" || hash === "" || !name.endsWith(`-${hash}`)) return `${kind}/${name}`;
-  return `Deployment/${name.slice(0, -hash.length - 1)}`;
+  return `${ofRollout === "" ? "Deployment" : "Rollout"}/${name.slice(0, -hash.length - 1)}`;
 }
 
 /** Counts of pods that have not finished their work; kept up to date one pod at a time. */

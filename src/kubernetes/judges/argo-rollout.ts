@@ -9,6 +9,9 @@ import type { Judge } from "./judge.ts";
 export type RolloutExpected = { readonly hash: string } & (
   | { readonly after: "full" | "abort" | "retry" | "pause" | "resume" }
   | { readonly after: "restart"; readonly restartAt: string }
+  | { readonly after: "scale"; readonly replicas: number }
+  /** Whoever follows it adds the `generation` that the Deployment has after the write. */
+  | { readonly after: "template"; readonly deployment: string }
   | { readonly after: "promote"; readonly step: number }
   | { readonly after: "undo"; readonly from: string; readonly images: readonly string[] }
 );
@@ -30,12 +33,16 @@ export const argoRollout: Judge = {
 function verdictOf(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
   if (!state.isSeen || state.hash === expected.from) return unseen;
   if (expected.after === "restart") return afterRestart(rollout, textAt(expected, "restartAt"));
+  if (expected.after === "scale") return afterScale(rollout, numberAt(expected, 0, "replicas"));
+  if (expected.after === "template") return afterTemplate(rollout, state, expected);
   if (expected.after === "pause")
     return state.isPausedByHand ? ["succeeded", "Paused."] : ["failed", "Somebody resumed it."];
   // A ReplicaSet's template has defaults and injected labels, so a copy of it can get another hash.
   const isCopy =
     expected.after === "undo" && imagesOf(at(rollout, "spec", "template")).join() === listAt(expected, "images").join();
   if (state.hash !== expected.hash && !isCopy) return ["failed", "Another revision has replaced it."];
+  if (expected.after === "undo" && at(rollout, "spec", "workloadRef") !== undefined)
+    return untilPromoted(rollout, state);
   return expected.after === "abort" ? afterAbort(rollout, state) : onTheWay(state, expected);
 }
 
@@ -45,6 +52,40 @@ function afterRestart({ spec, status }: JsonObject, restartAt: string): Verdict 
   const pods = `${available} of ${wanted} pods are available.`;
   const isEvicted = Date.parse(textAt(status, "restartedAt")) >= Date.parse(restartAt);
   return isEvicted && available >= wanted ? ["succeeded", `Restarted. ${pods}`] : ["running", `Restarting. ${pods}`];
+}
+
+/** During an update, the controller may run more pods than `spec.replicas`. */
+function afterScale(rollout: JsonObject, wanted: number): Verdict {
+  const now = numberAt(rollout, 1, "spec", "replicas");
+  if (now !== wanted) return ["failed", `Somebody scaled it to ${now}.`];
+  const count = (field: string) => numberAt(rollout, 0, "status", field);
+  const { isStable, isBlueGreen } = rolloutState(rollout);
+  const hasSurplus =
+    (wanted === 0 || (isStable && !isBlueGreen) ? count("replicas") : count("updatedReplicas")) > wanted;
+  const kind = count("availableReplicas") >= wanted && !hasSurplus ? "succeeded" : "running";
+  return [
+    kind,
+    `Rollout ${textAt(rollout, "metadata", "name")} has ${count("availableReplicas")} available pods, and wants ${wanted}.`,
+  ];
+}
+
+function afterTemplate(rollout: JsonObject, state: RolloutState, expected: JsonObject): Verdict {
+  if (at(rollout, "spec", "workloadRef", "name") !== expected.deployment)
+    return ["failed", `The Rollout does not refer to Deployment ${textAt(expected, "deployment")} any more.`];
+  const seen = Number(textAt(rollout, "status", "workloadObservedGeneration"));
+  return seen >= numberAt(expected, Number.POSITIVE_INFINITY, "generation") ? untilPromoted(rollout, state) : unseen;
+}
+
+/** At a pause, most pods still run the old template. */
+function untilPromoted({ metadata }: JsonObject, state: RolloutState): Verdict {
+  const [name, namespace] = [textAt(metadata, "name"), textAt(metadata, "namespace")];
+  const target = `${namespace}/rollout/${name}`;
+  if (state.isAborted) return ["failed", `Rollout ${name} was aborted (${state.message}).`];
+  if (state.isStable && state.phase === "Healthy") return ["succeeded", `Rollout ${name}: Fully rolled out.`];
+  if (state.isPausedByHand) return ["running", `Rollout ${name} is paused. To go on: \`/ops resume ${target}\``];
+  if (state.phase === "Degraded") return ["running", `Rollout ${name} is degraded (${state.message}).`];
+  if (state.pauses.length === 0) return ["running", `Rollout ${name} is rolling out.`];
+  return ["running", `Rollout ${name} waits at a pause. To skip its steps: \`/ops promote ${target} --full\``];
 }
 
 function afterAbort({ spec, status }: JsonObject, state: RolloutState): Verdict {

@@ -10,7 +10,10 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { isTrue } from "../../../diagnosis/conditions.ts";
 import { isArgoRollout, isUnready } from "../../../diagnosis/custom.ts";
 import type { Facts } from "../../../diagnosis/facts.ts";
-import { gone } from "../../parts/live.ts";
+import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { workloadState } from "../../../kubernetes/health.ts";
+import { gone, type Live } from "../../parts/live.ts";
+import { hasOwnPods, isDeployment, listReferringRollouts, refersTo } from "../../rollouts/parts/workload-ref.ts";
 import { type FactKind, Gathering, isFactKind } from "./gathering.ts";
 import { degradedRollouts, warnedAbout } from "./of-custom.ts";
 import { aroundPods } from "./of-pods.ts";
@@ -40,12 +43,13 @@ export function collect(cluster: Cluster, clock: Clock, target: Target): Promise
   }
 }
 
-async function ofObject(cluster: Cluster, clock: Clock, object: ObjectRef): Promise<Read | Refusal> {
+async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promise<Read | Refusal> {
   const now = clock.now();
-  if (!isFactKind(object.kind.kind) && isBuiltInGroup(object.kind.group)) return notChecked(object);
+  if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return notChecked(named);
   const gathering = new Gathering(cluster, clock, objectMs);
-  const live = await gathering.first(judgeable(cluster, object), () => noAnswer(object));
-  if (isRefusal(live)) return live;
+  const found = await gathering.first(subjectOf(cluster, gathering, named), () => noAnswer(named));
+  if (isRefusal(found)) return found;
+  const { ref: object, object: live } = found;
   gathering.add([live]);
   const pods = await podsOf(gathering, live);
   const namespace = object.namespace ?? textAt(pods[0], "metadata", "namespace");
@@ -58,6 +62,22 @@ async function ofObject(cluster: Cluster, clock: Clock, object: ObjectRef): Prom
   const target = { kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name };
   await pointedTo(gathering, target, now);
   return gathering.facts({ at: now, target });
+}
+
+/** For a Deployment: the Rollout that runs its pods, the worst of several, unless the Deployment's own pods are in trouble. */
+async function subjectOf(cluster: Cluster, gathering: Gathering, ref: ObjectRef): Promise<Live | Refusal> {
+  const [object, all] = await Promise.all([
+    judgeable(cluster, ref),
+    isDeployment(ref) ? listReferringRollouts(cluster, ref.namespace, cluster.shared) : [],
+  ]);
+  if (isRefusal(object)) return object;
+  // Asked again so that the answer names what was not read.
+  if (isRefusal(all) && !hasOwnPods(object)) await gathering.list({ kind: "Rollout", namespace: ref.namespace });
+  const rollouts = isRefusal(all) ? [] : all.filter((one) => refersTo(one, ref));
+  const worst = rollouts.find((one) => rolloutState(one.object).phase !== "Healthy") ?? rollouts[0];
+  return worst !== undefined && ["healthy", "scaled-to-zero"].includes(workloadState(object).health)
+    ? worst
+    : { ref, object };
 }
 
 async function judgeable(cluster: Cluster, object: ObjectRef): Promise<KubeObject | Refusal> {

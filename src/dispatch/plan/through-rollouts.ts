@@ -1,0 +1,113 @@
+// Makes any plan that changes a Deployment name and follow the Rollouts that run its pods, whichever verb made it.
+import { rolloutOf } from "../../commands/cluster/parts/rollout.ts";
+import { clusterOf, type Live } from "../../commands/parts/live.ts";
+import { goalOf } from "../../commands/rollouts/parts/plan.ts";
+import { isRollout } from "../../commands/rollouts/parts/read.ts";
+import {
+  checkWithoutRollouts,
+  hasOwnPods,
+  isDeployment,
+  listReferringRollouts,
+  refersTo,
+} from "../../commands/rollouts/parts/workload-ref.ts";
+import { numberAt } from "../../core/json.ts";
+import { fullName, type ObjectRef } from "../../core/kube.ts";
+import { type Draft, type Goal, objectChanges, type PlannedChange, type PreviewedChange } from "../../core/plan.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { RiskFact } from "../../core/risk.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+
+/** The same draft where no Rollout refers to a changed Deployment. */
+export async function throughRollouts(
+  clusters: Clusters,
+  draft: Draft,
+  changes: readonly PlannedChange[],
+): Promise<Draft | Refusal> {
+  const all = changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  // A Scale has no template: `scale` looks for Rollouts itself.
+  const deployments = all.filter(({ object, before }) => isDeployment(object) && before?.kind !== "Scale");
+  let result: Draft | Refusal = draft;
+  for (const inNamespace of Map.groupBy(
+    deployments,
+    ({ object }) => `${object.cluster}:${object.namespace}`,
+  ).values()) {
+    result = await throughNamespace(clusters, result, { deployments: inNamespace, all });
+    if (isRefusal(result)) return result;
+  }
+  return result;
+}
+
+async function throughNamespace(
+  clusters: Clusters,
+  draft: Draft,
+  { deployments, all }: Readonly<Record<"deployments" | "all", readonly PreviewedChange[]>>,
+): Promise<Draft | Refusal> {
+  const [first] = deployments;
+  if (first === undefined) return draft;
+  const cluster = clusterOf(clusters, first.object.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const live = await listReferringRollouts(cluster, first.object.namespace);
+  if (!isRefusal(live)) {
+    const rollouts = afterPlan(live, all);
+    return deployments.reduce((result, change) => withRollouts(result, change, rollouts), draft);
+  }
+  if (live.code !== "cluster-forbids") return live;
+  const checks = await Promise.all(
+    deployments.flatMap(({ object: ref, before, after }) =>
+      before === null ? [] : checkWithoutRollouts(cluster, { ref, object: after ?? before }),
+    ),
+  );
+  const unchecked = `You may not list Rollouts in ${first.object.namespace}. Only the pods of Deployments are verified.`;
+  return checks.find(isRefusal) ?? (checks.includes("unknown") ? withHighlights(draft, [unchecked]) : draft);
+}
+
+/** The same plan may create, change or delete a Rollout. */
+function afterPlan(live: readonly Live[], all: readonly PreviewedChange[]): readonly Live[] {
+  const planned = all.filter(({ object }) => isRollout(object));
+  return [
+    ...live.filter(({ ref }) => !planned.some(({ object }) => fullName(object) === fullName(ref))),
+    ...planned.flatMap(({ object: ref, after }) => (after === null ? [] : [{ ref, object: after }])),
+  ];
+}
+
+function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonly Live[]): Draft {
+  const { object: ref, before, after } = change;
+  const rollouts = candidates.filter((one) => refersTo(one, ref));
+  if (rollouts.length === 0) return draft;
+  const named = rollouts.map((one) => `Rollout ${one.ref.name}`).join(" and ");
+  const runBy = `The pods of Deployment ${ref.name} are run by ${named} (workloadRef).`;
+  if (after === null) return withHighlights(draft, [`${runBy} Without the Deployment, it has no pod template.`]);
+  const own = hasOwnPods(after) ? " The Deployment's own replicas run beside them." : "";
+  const isRelease =
+    before === null || fieldDifferences(before, after).some(({ path }) => path.startsWith("spec.template"));
+  if (!isRelease) return withHighlights(draft, [`${runBy} This change does not reach them.${own}`]);
+  // `undo` follows its Rollout itself.
+  const unfollowed = rollouts.filter(
+    (one) => !draft.goals.some((goal) => goal.kind === "status" && isAbout(goal, one.ref)),
+  );
+  const ordinary = rolloutOf(after, ref);
+  return {
+    ...withHighlights(draft, [`${runBy} The change goes through its steps, and is done when fully promoted.${own}`]),
+    goals: [
+      ...draft.goals.filter((goal) => !isAbout(goal, ref)),
+      ...(hasOwnPods(after) ? ordinary.goals : []),
+      ...unfollowed.map((one) => goalOf(one, { after: "template", hash: "", deployment: ref.name })),
+    ],
+    risks: [...draft.risks, ...(before === null ? [] : unfollowed.flatMap(restartRisk))],
+    notes: hasOwnPods(after) ? draft.notes : draft.notes.filter((note) => !ordinary.notes.includes(note)),
+  };
+}
+
+const isAbout = (goal: Goal, ref: ObjectRef): boolean => "object" in goal && fullName(goal.object) === fullName(ref);
+
+function restartRisk({ ref, object }: Live): readonly RiskFact[] {
+  if (numberAt(object, 1, "spec", "replicas") === 0) return [];
+  const says = `Every pod of Rollout ${ref.name} is replaced.`;
+  return [{ kind: "all-pods-restart", level: "low", says, object: fullName(ref) }];
+}
+
+const withHighlights = (draft: Draft, lines: readonly string[]): Draft => ({
+  ...draft,
+  highlights: [...(draft.highlights ?? []), ...lines],
+});
