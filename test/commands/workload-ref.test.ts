@@ -43,7 +43,11 @@ before(async () => {
     revisionSecret({ name: "till", revision: index + 1, status, objects: [deployment("till", `v${index + 1}`)] }),
   );
   const objects = [deployment("till", "v2"), referring("cash", "till"), deployment("plain", "v1", 1)];
-  bench = await openBench({}, [rolloutDefinition, namespace("web", {}), ...objects, ...revisions], directory);
+  bench = await openBench(
+    { checks: { denies: () => null, risksOf: () => [], memory: async () => null } },
+    [rolloutDefinition, namespace("web", {}), ...objects, ...revisions],
+    directory,
+  );
 });
 after(async () => {
   await bench.close();
@@ -82,6 +86,7 @@ function clustersWith(changed: (real: Cluster) => Partial<Cluster>): Clusters {
 test("Guarantee (delivery): `apply` and Helm follow the Rollout that takes its template from a changed Deployment", async () => {
   const applied = await planned("apply --force-conflicts", deployment("till", "v3"));
   assert.deepEqual(followed(applied), ["Rollout cash"]);
+  assert.equal(applied.typedObjects?.[0]?.object.name, "cash", "the policy is asked about it");
   assert.match(applied.highlights?.join() ?? "", /run by Rollout cash/);
   assert.ok(applied.risks.some(({ kind }) => kind === "all-pods-restart"));
   assert.deepEqual(followed(await planned("helm rollback till -n web")).slice(1), ["Rollout cash"]);
@@ -92,7 +97,8 @@ test("Guarantee (delivery): `apply` and Helm follow the Rollout that takes its t
   assert.match((await planned("delete web/deployment/till")).highlights?.join() ?? "", /Rollout cash.*no pod template/);
 });
 
-test("resize, a drill and a rollback without history name the Rollout", async () => {
+test("helm status, resize, a drill and a rollback without history name the Rollout", async () => {
+  assert.match(await bench.read("helm status till -n web"), /run by Rollout cash: Revision 1 has 100%/);
   assert.match(await refusalOf("resize web/till to 6"), /`\/ops resize production:web\/rollout\/cash to 6`/);
   assert.match((await planned("resize production:web/rollout/cash to 6")).title, /from 4 to 6/);
   assert.match(await refusalOf("drill start service-down web/till"), /Rollout cash.*can't scale a Rollout/);

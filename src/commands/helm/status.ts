@@ -5,7 +5,9 @@ import type { KubeObject } from "../../core/kube.ts";
 import { message, type Part, time } from "../../core/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { severalAtOnce } from "../../core/several-at-once.ts";
+import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
+import { isDeployment, listReferringRollouts, refersTo } from "../rollouts/parts/workload-ref.ts";
 import { refOf } from "./parts/objects.ts";
 import { whyFlux, whyPending } from "./parts/obstacles.ts";
 import { findReadable, looksAtRelease, readNeeds } from "./parts/reading.ts";
@@ -70,6 +72,10 @@ async function stateOf(found: FoundRelease, workload: KubeObject): Promise<strin
   if (isRefusal(ref)) return ref.message;
   // The policy was asked about the release's namespace only.
   if (ref.namespace !== found.newest.namespace) return `in namespace ${ref.namespace}, not read`;
+  const all = isDeployment(ref) ? await listReferringRollouts(found.cluster, ref.namespace, found.cluster.shared) : [];
+  const rollout = isRefusal(all) ? undefined : all.find((one) => refersTo(one, ref));
+  if (rollout !== undefined)
+    return `run by Rollout ${rollout.ref.name}: ${standingWords(rolloutState(rollout.object))}`;
   const live = await found.cluster.read(ref);
   return live === null ? "missing" : isRefusal(live) ? live.message : rolloutStatus(live).says;
 }

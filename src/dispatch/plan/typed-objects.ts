@@ -10,12 +10,14 @@ import { imagesIn } from "../../kubernetes/images-in.ts";
 export async function typedObjectsOf(
   clusters: Clusters,
   { action, args }: { readonly action: AnyAction; readonly args: unknown },
-  { changes }: Pick<Plan, "changes">,
+  { changes, goals }: Pick<Plan, "changes" | "goals">,
 ): Promise<Pick<Plan, "typedObjects">> {
   const changed = changedObjects(changes).map(fullName);
   const values = args as Readonly<Record<string, ObjectRef | undefined>>;
   const unchanged = Object.entries(action.params)
     .flatMap(([key, { target }]) => (target?.scope === "object" ? (values[key] ?? []) : []))
+    // A Rollout whose pods change through the Deployment in its workloadRef.
+    .concat(goals.flatMap((goal) => (goal.kind === "status" && goal.expected.after === "template" ? goal.object : [])))
     .filter((object) => !changed.includes(fullName(object)));
   if (unchanged.length === 0) return {};
   return { typedObjects: await Promise.all(unchanged.map((object) => read(clusters, object))) };
