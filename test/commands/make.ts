@@ -1,6 +1,6 @@
 // Facts of verbs, handed in directly: objects as the cluster would serve them.
 import { strict as assert } from "node:assert";
-import type { Workload } from "../../src/commands/cluster/parts/neighbours.ts";
+import type { WorkloadWithRollouts } from "../../src/commands/rollouts/parts/workload-ref.ts";
 import type { Asking } from "../../src/core/action.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json.ts";
@@ -50,11 +50,12 @@ export function refTo(kindName: string): ObjectRef {
   return { cluster: asClusterName("production"), kind: found, namespace: "shop", name: "checkout", uid: "u1" };
 }
 
-export function live(kindName = "Deployment", spec: JsonObject = {}, metadata: JsonObject = {}): Workload {
+export function live(kindName = "Deployment", spec: JsonObject = {}, metadata: JsonObject = {}): WorkloadWithRollouts {
   return {
     object: object(kindName, spec, metadata),
     ref: refTo(kindName),
     neighbours: { autoscalers: [], disruptionBudgets: [] },
+    rollouts: [],
   };
 }
 

@@ -1,12 +1,12 @@
 // restart, pause, resume, scale, set image: decided on facts, with kubectl's semantics.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Workload } from "../../src/commands/cluster/parts/neighbours.ts";
 import { pause } from "../../src/commands/cluster/pause.ts";
 import { restart } from "../../src/commands/cluster/restart.ts";
 import { resume } from "../../src/commands/cluster/resume.ts";
 import { scale } from "../../src/commands/cluster/scale.ts";
 import { setImage } from "../../src/commands/cluster/set-image.ts";
+import type { WorkloadWithRollouts } from "../../src/commands/rollouts/parts/workload-ref.ts";
 import type { JsonObject } from "../../src/core/json.ts";
 import { asking, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
@@ -50,7 +50,7 @@ test("pause and resume are each other's undo, and refuse what is already so", ()
 });
 
 const scaleOf = (replicas: number): JsonObject => ({ kind: "Scale", spec: replicas === 0 ? {} : { replicas } });
-const scaled = (from: number, to: number, one: Workload = live()) =>
+const scaled = (from: number, to: number, one: WorkloadWithRollouts = live()) =>
   scale.decide({ live: one, scale: scaleOf(from) }, { target, replicas: to }, asking);
 
 test("scaling patches the scale subresource and can be taken back", () => {
@@ -118,7 +118,7 @@ test("a StatefulSet that deletes the claims of pods that go says so, on the way 
   assert.deepEqual(drafted(scaled(3, 4, losing)).risks, []);
 });
 
-const image = (images: string, one: Workload = live()) => setImage.decide(one, { target, images }, asking);
+const image = (images: string, one: WorkloadWithRollouts = live()) => setImage.decide(one, { target, images }, asking);
 
 const images: readonly (readonly [string, JsonObject])[] = [
   ["app=app:43", { containers: [{ name: "app", image: "app:43" }] }],

@@ -255,7 +255,7 @@ test("Guarantee (delivery): No value of a repeated flag is dropped, in any comma
     for (const name of [...own.map(([key]) => flagName(key)), ...(isProse ? [] : ["cluster", "namespace"])]) {
       const text = `${verbWord(action.name)} --${name}=first --${name}=second`;
       const parsed = parse(text, verbs);
-      if (isRefusal(parsed)) assert.match(parsed.message, /given more than once/, text);
+      if (isRefusal(parsed)) assert.match(parsed.message, /given (more than once|twice)/, text);
       else assert.match(Object.values(parsed.typed).join(), /first.*second/, text);
       checked += 1;
     }

@@ -1,6 +1,7 @@
 // The manifest of a Helm release. Helm keeps the release as JSON, gzipped and in base64 (helm pkg/storage/driver/util.go).
 import { gunzipSync } from "node:zlib";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json.ts";
+import { parsed } from "./request.ts";
 
 export const mostReleaseBytes = 16_000_000;
 
@@ -26,9 +27,7 @@ export function helmManifestIn(base64: string, kinds: readonly string[]): string
 
 /** The values of a release that `helmReleaseIn` has read, with each integer beyond 2^53 as the text of its digits. */
 export function configDigitsIn(base64: string): JsonObject {
-  const keepDigits = (_key: string, value: unknown, { source = "" }: { readonly source?: string } = {}) =>
-    /^-?\d{16,}$/.test(source) ? source : value;
-  return mapAt(JSON.parse(unpack(base64), keepDigits), "config");
+  return mapAt(parsed(unpack(base64)), "config");
 }
 
 function unpack(base64: string): string {

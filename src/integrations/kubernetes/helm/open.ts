@@ -14,7 +14,6 @@ import { redact, redactJson } from "../../../core/secrets.ts";
 import { mergedValues, withSecretValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagOf } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
-import { parsed } from "../request.ts";
 import { approvedWrites } from "./approved-writes.ts";
 import { chartFiles } from "./chart.ts";
 import { contentOf, summaryOf, type Unpacking } from "./content.ts";
@@ -88,13 +87,22 @@ async function dryRun(parts: HelmParts, place: ReleasePlace, upgrade: Upgrade): 
   const { output, error } = await withProxy(readOnly, (server) =>
     runProgram(program, server, { ...call, args, withinMs: renderWithinMs }),
   );
-  const rendered = error === null ? parsed(output) : undefined;
-  if (rendered !== undefined) return mapAt(rendered);
+  const rendered = error === null ? printedRelease(output) : null;
+  if (rendered !== null) return rendered;
   return refuse(
     "bad-argument",
     `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release", [upgrade.base])}`,
     `Its values: \`/ops helm values ${releaseWords(place)} --all\``,
   );
+}
+
+/** Rounds integers beyond 2^53 as `helmReleaseIn` does: the stored release must get the same fingerprint. */
+function printedRelease(output: string): JsonObject | null {
+  try {
+    return mapAt(JSON.parse(output));
+  } catch {
+    return null;
+  }
 }
 
 async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promise<string | null> {
