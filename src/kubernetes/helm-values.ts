@@ -9,3 +9,6 @@ export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
   });
   return { ...base, ...Object.fromEntries(merged) };
 }
+
+/** Helm's `--set` takes larger digits as text. */
+export const isInt64 = (digits: string): boolean => BigInt.asIntN(64, BigInt(digits)) === BigInt(digits);

@@ -1,19 +1,26 @@
 // The Helm port of one cluster for one caller.
 
-import { type ReleaseChange, type ReleaseName, revisionAfter } from "../../../core/helm.ts";
+import {
+  type ReleaseChange,
+  type ReleaseName,
+  releaseWords,
+  revisionAfter,
+  type SetValues,
+} from "../../../core/helm.ts";
 import { type JsonObject, mapAt } from "../../../core/json.ts";
-import type { Helm, HelmRun, ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";
+import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
-import { parsed } from "../request.ts";
 import { approvedWrites } from "./approved-writes.ts";
 import { chartFiles } from "./chart.ts";
 import { contentOf, summaryOf, type Unpacking } from "./content.ts";
+import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
 import { turnedDown, withProxy } from "./proxy.ts";
+import { type ReleasePlace, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
 import { historyOf, releasesIn, storedRelease } from "./stored.ts";
 
 export interface HelmParts extends Unpacking {
@@ -43,7 +50,7 @@ export function openHelm(parts: HelmParts): Helm {
     show: (object) => known.hide(redactObject(object, key)),
     showValues: (values) => known.hide(tagFields(values, key, "")),
     whyNoProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
-    render: (head, set) => render(parts, head, set),
+    render: (head, values) => render(parts, head, values),
     run: (change, how) => run(parts, change, how),
   };
 }
@@ -56,25 +63,45 @@ function noProgram(): Refusal {
   );
 }
 
-async function render(parts: HelmParts, head: RevisionHead, set: JsonObject): Promise<ReleaseContent | Refusal> {
-  const program = findHelm(parts.searchPath);
-  if (program === null) return noProgram();
+async function render(parts: HelmParts, head: RevisionHead, values: SetValues): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
-  const call = upgradeCall(head, release, set);
+  const place = { ...head, cluster: parts.reader.cluster };
+  const rendered = await renderUpgrade(
+    { place, release, dryRun: (upgrade) => dryRun(parts, place, upgrade), key: parts.key },
+    values,
+  );
+  if (isRefusal(rendered)) return rendered;
+  const content = await contentOf(rendered.release, parts);
+  return isRefusal(content) ? content : { ...content, numberTypes: rendered.numberTypes };
+}
+
+async function dryRun(parts: HelmParts, place: ReleasePlace, upgrade: Upgrade): Promise<JsonObject | Refusal> {
+  const program = findHelm(parts.searchPath);
+  if (program === null) return noProgram();
+  const call = upgradeCall(place, upgrade);
   if (isRefusal(call)) return call;
   const args = [...call.args, "--dry-run=server", "--output=json"];
   const readOnly = { api: parts.reader, write: async () => turnedDown("a dry run writes nothing") };
   const { output, error } = await withProxy(readOnly, (server) =>
     runProgram(program, server, { ...call, args, withinMs: renderWithinMs }),
   );
-  const rendered = error === null ? parsed(output) : undefined;
-  if (rendered !== undefined) return contentOf(mapAt(rendered), parts);
+  const rendered = error === null ? printedRelease(output) : null;
+  if (rendered !== null) return rendered;
   return refuse(
     "bad-argument",
-    `Helm can't render ${head.name} with these values: ${await safeError(parts, error ?? "it printed no release", [release])}`,
-    `Its values: \`/ops helm values ${head.name} -n ${head.namespace} --cluster ${parts.reader.cluster} --all\``,
+    `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release", [upgrade.base])}`,
+    `Its values: \`/ops helm values ${releaseWords(place)} --all\``,
   );
+}
+
+/** Rounds integers beyond 2^53 as `helmReleaseIn` does: the stored release must get the same fingerprint. */
+function printedRelease(output: string): JsonObject | null {
+  try {
+    return mapAt(JSON.parse(output));
+  } catch {
+    return null;
+  }
 }
 
 async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promise<string | null> {
@@ -94,13 +121,13 @@ async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promi
 }
 
 function callOf(change: ReleaseChange, base: JsonObject): HelmCall | Refusal {
-  const { action, name, namespace } = change;
-  if (action === "upgrade") return upgradeCall(change, base, change.set);
+  const { action, name, namespace, set, numberTypes = { integers: [], stored: "none" } } = change;
+  if (action === "upgrade") return upgradeCall(change, { base, set, numberTypes });
   const more = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
   return { args: [action, name, ...more, `--namespace=${namespace}`], withinMs: runWithinMs };
 }
 
-function upgradeCall({ name, namespace }: ReleaseName, base: JsonObject, set: JsonObject): HelmCall | Refusal {
+function upgradeCall({ name, namespace }: ReleaseName, { base, set, numberTypes }: Upgrade): HelmCall | Refusal {
   const chart = chartFiles(base);
   if (isRefusal(chart)) return chart;
   const args = [
@@ -110,6 +137,7 @@ function upgradeCall({ name, namespace }: ReleaseName, base: JsonObject, set: Js
     `--namespace=${namespace}`,
     "--reset-values",
     "--values=-",
+    ...integerArgs(base, set, numberTypes),
     ...applyFlags(base),
   ];
   return { args, chart, values: mergedValues(mapAt(base, "config"), set), withinMs: runWithinMs };
