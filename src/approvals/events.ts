@@ -93,6 +93,8 @@ export type LifeEvent =
   | { readonly kind: "waits"; readonly says: string }
   /** Approved, but what it would do is refused for good: it ends, and nothing was written. */
   | { readonly kind: "abandoned"; readonly says: string }
+  /** The goal of the plan with this digest is reached: it ends, and nothing was written. */
+  | { readonly kind: "already-done"; readonly by: RequestId | null; readonly digest: Digest }
   /** `says`: what it waits for, where that is to be seen on the card. */
   | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly says?: string } & Holder)
   | ({ readonly kind: "step-recorded"; readonly step: StepRecord } & Holder)

@@ -146,6 +146,25 @@ export function abandoned(request: Request, event: Of<"abandoned">, { now }: Lif
   return { request: next, effects };
 }
 
+/** Needs no votes, since nothing is written. */
+export function alreadyDone(
+  request: Request,
+  { by, digest }: Of<"already-done">,
+  { now }: LifeContext,
+): Stepped | Refusal {
+  if (request.execution !== null)
+    return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
+  if (digest !== request.plan.digest)
+    return refuse("busy", `The plan of ${request.id} changed just now.`, detailsOf(request));
+  const says = `already done${by === null ? "" : ` by ${by}`}, so this request changed nothing`;
+  const next: Request = { ...request, state: "done", alreadyDone: { by }, endedAt: now, startBy: null, says };
+  const details = { state: "done", written: 0, alreadyDoneBy: by, says };
+  return {
+    request: next,
+    effects: [audit("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
+  };
+}
+
 export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: LifeContext): Stepped | Refusal {
   const execution = heldBy(request, event, now);
   if (execution.kind === "refusal") return execution;

@@ -9,6 +9,7 @@ import { breakGlass } from "./life-break-glass.ts";
 import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./life-course.ts";
 import {
   abandoned,
+  alreadyDone,
   claim,
   ended,
   handedOver,
@@ -92,6 +93,8 @@ function stepOpen(request: Request, event: LifeEvent, context: LifeContext): Ste
       return waits(request, event);
     case "abandoned":
       return abandoned(request, event, context);
+    case "already-done":
+      return alreadyDone(request, event, context);
     case "heartbeat":
       return heartbeat(request, event, context);
     case "step-recorded":

@@ -1,4 +1,5 @@
 // The bot's own plan and decision, made without a bot: nothing is asked of anybody and nothing changed.
+
 import { decidePolicy } from "../approvals/policy.ts";
 import { changeView } from "../changes/view.ts";
 import { systemClock } from "../clock.ts";
@@ -13,6 +14,7 @@ import type { Decision } from "../core/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { noEffects } from "../core/ports/effects.ts";
 import type { Ports } from "../core/ports/index.ts";
+import { noPastChanges } from "../core/ports/past-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
 import type { Parsed } from "../dispatch/parse/parse.ts";
@@ -50,7 +52,7 @@ export async function makePlan(config: Config, asked: PlanAsked): Promise<MadePl
   const manifests = openManifests(manifestLimits(config));
   try {
     return await withClusters(config, async ({ clusters, hasTagKey }) => {
-      const ports = { clock: systemClock, clusters, manifests };
+      const ports = { clock: systemClock, clusters, manifests, pastChanges: noPastChanges };
       const made = await planned(config, ports, { parsed, person });
       if (isRefusal(made)) return made;
       const isOwnDigest = !hasTagKey && made.plan.changes.some((change) => changeView(change).holdsSecrets);
@@ -63,7 +65,7 @@ export async function makePlan(config: Config, asked: PlanAsked): Promise<MadePl
 
 async function planned(
   config: Config,
-  ports: Pick<Ports, "clock" | "manifests"> & { readonly clusters: Clusters },
+  ports: Pick<Ports, "clock" | "manifests" | "pastChanges"> & { readonly clusters: Clusters },
   { parsed, person }: { readonly parsed: Parsed; readonly person: Person },
 ): Promise<Omit<MadePlan, "caveats"> | Refusal> {
   const { clusters } = ports;

@@ -213,6 +213,8 @@ export interface Draft {
   readonly commit?: Commit;
   /** Of a waiting deployment. These people never approve it. */
   readonly triggeredBy?: TriggeredBy;
+  /** Of a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
+  readonly replacesFailing?: true;
   /** The change is the fault of a drill. */
   readonly drill?: PlannedDrill;
   /** It was requested in the channel of a drill. */

@@ -15,7 +15,7 @@ export const requestStates = [
   "approved", // quorum reached, waiting for the lock and a runner
   "executing", // a runner has claimed it; writes may happen
   "verifying", // all written, the result is being read back
-  "done", // read back as meant
+  "done", // read back as meant, or found already done
   "failed", // a write was refused, or the result is known to be bad; says what was done
   "unconfirmed", // written, and the result could not be confirmed
   "unknown", // interrupted, and a person must look
@@ -186,6 +186,8 @@ export interface Request {
   readonly followUpId?: RequestId;
   /** The last time that it was opened without its missing approvals; absent when it never was. */
   readonly brokenGlass?: BrokenGlass;
+  /** It ended as done without running, since its goal was reached. `by` is null where no request may be named. */
+  readonly alreadyDone?: { readonly by: RequestId | null };
   /** Whether something keeps it from starting, which `says` names; means nothing but while it is approved. */
   readonly onHold?: boolean;
   /** One sentence about the end, or what it waits for. */

@@ -30,6 +30,7 @@ export const riskKinds = {
   "network-exposure": "Something opens to the outside, or who may reach whom changes.",
   "runs-code": "A custom resource runs code: in pods, on nodes, in proxies, or from manifests that are kept elsewhere.",
   "mutable-tag": "An image is named by a tag that may point elsewhere tomorrow.",
+  "bad-revision": "It goes to a revision that failed or was rolled back.",
   "large-change": "More than ten objects change.",
   "not-classified": "A custom resource of a kind that nobody has looked up: what its controller does is not known.",
   // Who else has a word

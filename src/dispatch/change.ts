@@ -1,12 +1,15 @@
 // A command that changes something: it is planned, decided, and becomes a request or a dry run.
+
 import { neededAtFirst } from "../approvals/needed.ts";
 import { decidePolicy } from "../approvals/policy.ts";
 import { frozenBy } from "../approvals/set-freezes.ts";
+import { askerName } from "../core/agent.ts";
 import { newRequestId } from "../core/ids.ts";
 import { changesOnlySettings, type Plan, settingChanges } from "../core/plan.ts";
 import { asDiff, type Decision, type Freeze, type Policy, type Question } from "../core/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import type { Request } from "../core/request.ts";
 import { append } from "./append.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { waitingOf } from "./decide/standings.ts";
@@ -21,7 +24,7 @@ import { reasonOutside } from "./privacy/words.ts";
 import { deniedCommand } from "./read.ts";
 import { plainEvent } from "./record.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
-import { askedBeforeMessage, askedMessage } from "./render/card.ts";
+import { askedBeforeMessage, askedMessage, duplicateMessage } from "./render/card.ts";
 import { dryRunMessage } from "./render/plan.ts";
 import { ask } from "./request/ask.ts";
 import { authorsOf } from "./request/authors.ts";
@@ -104,6 +107,7 @@ export async function change(handling: Handling, understood: Understood): Promis
     digestKey,
     deliveryKey: input.origin.deliveryKey,
     proposal: input.proposal,
+    isTyped: true,
   });
   if (isRefusal(request)) return recordedRefusal(handling, parsed, where, request);
   if ("waiting" in request)
@@ -111,10 +115,13 @@ export async function change(handling: Handling, understood: Understood): Promis
   const isPublic = input.origin.threadTs !== null || asking.incident !== undefined;
   if ("first" in request) {
     const { first } = request;
+    const isOwn = first.requester.userId === where.userId && first.requester.agent?.client === person.agent?.client;
+    if (!isOwn && person.agent !== undefined) return recordedRefusal(handling, parsed, where, notProposedTwice(first));
     const waiting = await waitingOf(deps.people, first);
+    const render = isOwn ? askedBeforeMessage : duplicateMessage;
     return {
       kind: "message",
-      message: askedBeforeMessage(first, { missing: waiting.missing, link: deps.linkTo(first.card) }),
+      message: render(first, { missing: waiting.missing, link: deps.linkTo(first.card) }),
       audience: isPublic ? "channel" : "asker",
       request: first.id,
     };
@@ -129,6 +136,15 @@ export async function change(handling: Handling, understood: Understood): Promis
     audience: isPublic ? "channel" : "asker",
     request: request.id,
   };
+}
+
+/** An agent can follow and withdraw only its own plans, so it gets no plan here. */
+function notProposedTwice({ id, requester }: Request): Refusal {
+  return refuse(
+    "already-so",
+    `${askerName(requester)} already asked for this: ${id}.`,
+    "Don't propose it again. Tell your user, who can follow it in Slack.",
+  );
 }
 
 /** Halts, freezes and the policy are what holds agents. */

@@ -18,6 +18,7 @@ import { lookAtDeployments } from "./deployments/job.ts";
 import type { Deps } from "./deps.ts";
 import { freezeOver } from "./emergencies/freezes.ts";
 import { reviewDue } from "./emergencies/reviews.ts";
+import { endDuplicates } from "./execute/already-done.ts";
 import { execute } from "./execute/execute.ts";
 import type { JobOutcome } from "./execute/executing.ts";
 import { askFollowUp } from "./execute/follow-up.ts";
@@ -246,6 +247,7 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
     run: (job, signal) => advanceRun(handling, job, signal),
     incident: (job) => incidentJob(handling, job),
     schedule: (job) => scheduleDue(handling, job),
+    duplicates: (job) => endDuplicates(handling, job.request),
     "follow-up": (job) => askFollowUp(handling, job.request),
   };
 }

@@ -45,6 +45,7 @@ import { stopRun } from "./procedures/steer.ts";
 import { datasetsPort } from "./quality/port.ts";
 import { delegationsPort } from "./request/delegations.ts";
 import { asHalted, haltNow } from "./request/on-hold.ts";
+import { pastChangesPort } from "./request/past-changes.ts";
 import { transition } from "./request/transition.ts";
 
 /** What a verb is handed that this person asks for: the clusters are the person's, so no verb could act as anybody else. */
@@ -68,6 +69,7 @@ export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Hand
     prices: (cluster: string) => deps.config.prices.find((one) => one.cluster === cluster) ?? null,
     policy: policyView({ deps, portsFor: (person, action) => portsFor(person, action) }),
     requests: requestsPort(deps, watchers),
+    pastChanges: pastChangesPort(deps),
     drills: drillsPort(deps),
     freezes: freezesPort(deps),
     campaigns: campaignsPort(deps),

@@ -14,6 +14,7 @@ const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   "freeze-over": "ends",
   "grant-warn": "people",
   "follow-up": "people",
+  duplicates: "people",
   "look-over": "people",
   expire: "people",
   remind: "people",

@@ -18,6 +18,8 @@ export interface Revision {
   readonly annotations: JsonObject;
   /** How many pods of it are ready now; absent where its keeper does not say. */
   readonly readyPods?: number;
+  /** What is known against it, to follow it in a sentence: "was rolled back". */
+  readonly problem?: string;
   /** A ControllerRevision's `data`, which an undo sends as it is; null for ReplicaSets. */
   readonly data: JsonObject | null;
 }
@@ -100,13 +102,13 @@ export function lastReady(revisions: readonly Revision[], template: JsonObject):
 }
 
 /**
- * The revision that an undo goes to: the second highest when none is named, else the one of exactly that number. Refuses with
+ * The revision that an undo goes to: the second highest when none is named, else the one that has or had that number. Refuses with
  * `no-history` or `no-such-revision`, where kubectl does (polymorphichelpers/rollback.go).
  */
 export function undoTarget(revisions: readonly Revision[], toRevision: number | undefined): Revision | Refusal {
   const list = revisions.map((one) => one.revision).join(", ");
   if (toRevision !== undefined && toRevision !== 0) {
-    const found = revisions.find((one) => one.revision === toRevision);
+    const found = revisions.find((one) => numbersOf(one).includes(toRevision));
     if (found !== undefined) return found;
     const message = `There is no revision ${toRevision}.`;
     return refuse("no-such-revision", message, list === "" ? "There is no history." : `The history has ${list}.`);
@@ -115,6 +117,14 @@ export function undoTarget(revisions: readonly Revision[], toRevision: number | 
   if (previous !== undefined) return previous;
   const only = list === "" ? "There is no revision history" : `There is only revision ${list}`;
   return refuse("no-history", `${only}, so there is nothing to roll back to.`, "");
+}
+
+/** Its number, and those that it had before: an undo gives an old ReplicaSet a new one. */
+export function numbersOf({ revision, annotations }: Revision): readonly number[] {
+  const former = ["deployment.kubernetes.io", "rollout.argoproj.io"].flatMap((owner) =>
+    textAt(annotations, `${owner}/revision-history`).split(","),
+  );
+  return [...former.filter((text) => /^\d{1,15}$/.test(text)).map(Number), revision];
 }
 
 /** A template as an undo writes and compares it: without the label pod-template-hash. */

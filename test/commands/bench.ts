@@ -1,4 +1,5 @@
 // Verbs on the sample cluster through the real grammar and the real adapter, without Slack: what is answered, what is planned.
+import { noPastChanges } from "../../src/core/ports/past-changes.ts";
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -85,6 +86,7 @@ export async function openBench(
     datasets: { whyUnreadable: async () => null, validations: async () => ({ ended: [], running: null }) },
     health: { parts: () => [] },
     systems: noSystems,
+    pastChanges: noPastChanges,
     ...ports,
   } as Ports;
   const deps = { config: { clusters: [config] } } as unknown as Parameters<typeof prepare>[0];

@@ -131,6 +131,9 @@ export const executionEvents = {
     details: {
       state: text("The request's state from now on."),
       written: count("How many changes were written."),
+      alreadyDoneBy: textOrNull(
+        "Only where its goal was reached before it ran: the request that did it, if one can be named.",
+      ),
       says,
     },
     required: ["state"],

@@ -38,6 +38,7 @@ export const stateOf = (record: AuditRecord): RequestState | null => {
 function ended(record: AuditRecord): Text {
   const state = stateOf(record);
   const says = saidIn(record.details);
+  if (record.details.alreadyDoneBy !== undefined) return [`it was ${says}`];
   const words = `it ${state === null ? "ended" : endWords[state]}`;
   return [state === "done" || says === "" ? words : `${words}: ${says}`];
 }

@@ -1,4 +1,5 @@
 // `history`: the revisions that a rollback can go to.
+
 import { defineRead } from "../../core/action.ts";
 import { fullName, type ObjectRef } from "../../core/kube.ts";
 import { message, type Part } from "../../core/message.ts";
@@ -6,9 +7,11 @@ import { target } from "../../core/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Revision } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
+import { badRevisionRisks } from "../parts/bad-revision.ts";
 import { readLive } from "../parts/live.ts";
+import { riskParts } from "../render/request.ts";
+import { listMarkedRevisions } from "./parts/bad-revisions.ts";
 import { clock } from "./parts/events.ts";
-import { listRevisions } from "./parts/revisions.ts";
 import { workloads } from "./parts/workloads.ts";
 
 export const history = defineRead({
@@ -18,11 +21,11 @@ export const history = defineRead({
   summary: "List revisions to roll back to",
   examples: ["history checkout", "history shop/sts/cart"],
   params: { target: target({ kinds: workloads, scope: "object", summary: "the workload" }) },
-  needs: ["clusters"],
-  observe: async ({ clusters }, args): Promise<{ ref: ObjectRef; revisions: readonly Revision[] } | Refusal> => {
-    const live = await readLive(clusters, args.target);
+  needs: ["clusters", "pastChanges"],
+  observe: async (ports, args): Promise<{ ref: ObjectRef; revisions: readonly Revision[] } | Refusal> => {
+    const live = await readLive(ports.clusters, args.target);
     if (isRefusal(live)) return live;
-    const revisions = await listRevisions(clusters, live);
+    const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { ref: live.ref, revisions };
   },
   answer: ({ ref, revisions }) => {
@@ -33,7 +36,7 @@ export const history = defineRead({
     const rows = revisions
       .toReversed()
       .map((one) => [
-        `${one.revision}${one === newest ? " (current)" : ""}`,
+        `${one.revision}${one === newest ? " (current)" : ""}${one.problem === undefined ? "" : " (bad)"}`,
         clock(one.createdAt),
         one.images.map(shortImage).join(", "),
         one.changeCause,
@@ -41,6 +44,11 @@ export const history = defineRead({
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: `History of ${name}` },
       { kind: "table", columns: ["REVISION", "CREATED", "IMAGES", "CHANGE-CAUSE"], rows },
+      ...riskParts(
+        revisions
+          .toReversed()
+          .flatMap((one) => badRevisionRisks(`revision ${one.revision}`, one.revision, one.problem)),
+      ),
     ];
     if (revisions.length > 1)
       parts.push({

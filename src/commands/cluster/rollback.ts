@@ -1,9 +1,9 @@
 // `rollback`: back to an earlier revision, by kubectl's own algorithm for each kind of workload.
 import { defineChange } from "../../core/action.ts";
-import { at, type Json, mapAt } from "../../core/json.ts";
+import { at, type Json, listAt, mapAt } from "../../core/json.ts";
 import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube.ts";
 import { flagOf, target, wholeNumber } from "../../core/params.ts";
-import type { ObjectChange } from "../../core/plan.ts";
+import { type ObjectChange, objectChanges } from "../../core/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import {
   imagesOf,
@@ -16,10 +16,11 @@ import {
 } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { meaningOf, sameMeaning } from "../../kubernetes/normalise.ts";
+import { badRevisionRisks } from "../parts/bad-revision.ts";
 import { draft, jsonPatch, spoken, strategicMerge } from "../parts/change.ts";
 import { patchWorkloads } from "./parts/access.ts";
+import { listMarkedRevisions } from "./parts/bad-revisions.ts";
 import { readWorkload, type Workload } from "./parts/neighbours.ts";
-import { listRevisions } from "./parts/revisions.ts";
 import { rolloutOf } from "./parts/rollout.ts";
 import { templateFacts } from "./parts/template-facts.ts";
 import { workloads } from "./parts/workloads.ts";
@@ -54,14 +55,14 @@ export const rollback = defineChange({
     target: target({ kinds: workloads, scope: "object", summary: "the workload" }),
     to: flagOf(revision, wholeNumber(revision)),
   },
-  needs: ["clusters"],
-  observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
-    const live = await readWorkload(clusters, args.target);
+  needs: ["clusters", "pastChanges"],
+  observe: async (ports, args): Promise<Facts | Refusal> => {
+    const live = await readWorkload(ports.clusters, args.target);
     if (isRefusal(live)) return live;
-    const revisions = await listRevisions(clusters, live);
+    const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { live, revisions };
   },
-  decide: ({ live, revisions }, args) => {
+  decide: ({ live, revisions }, args, { approved = [] }) => {
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
       return refuse(
@@ -70,7 +71,8 @@ export const rollback = defineChange({
         `First type \`/ops resume ${name}\``,
       );
     }
-    const wanted = undoTarget(revisions, args.to);
+    const [asked] = objectChanges(approved);
+    const wanted = asked === undefined ? undoTarget(revisions, args.to) : revisionAskedFor(asked, revisions);
     if (isRefusal(wanted))
       return refuse(
         wanted.code,
@@ -81,13 +83,13 @@ export const rollback = defineChange({
     if (sameMeaning(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
       return refuse(
         "already-so",
-        `${name} already runs revision ${wanted.revision}.`,
+        `${name} already runs revision ${args.to ?? wanted.revision}${(args.to ?? wanted.revision) === wanted.revision ? "" : `, as revision ${wanted.revision}`}.`,
         `To choose another one: \`/ops history ${name}\``,
       );
     }
     const better = lastReady(revisions, mapAt(live.object, "spec", "template"));
     // Back and forth between two tries of the same would never mend anything.
-    if (args.to === undefined && better !== null && isOnlyRestarted(live, wanted))
+    if (args.to === undefined && asked === undefined && better !== null && isOnlyRestarted(live, wanted))
       return onlyRestarted(name, wanted, better);
     const facts = templateFacts(live);
     const read = rolloutOf(live.object, live.ref);
@@ -105,6 +107,8 @@ export const rollback = defineChange({
               says: `Go forward to revision ${current.revision} again`,
             },
       ...facts,
+      risks: [...badRevisionRisks(name, wanted.revision, wanted.problem), ...facts.risks],
+      ...(current?.readyPods === 0 && at(live.object, "spec", "replicas") !== 0 && { replacesFailing: true }),
       notes: [
         ...read.notes,
         ...imageNotes(live, wanted, better),
@@ -114,6 +118,16 @@ export const rollback = defineChange({
     });
   },
 });
+
+/** A new plan finds it by its template: "the previous one" may be the broken one by now, and numbers move. */
+function revisionAskedFor({ call: { body } }: ObjectChange, revisions: readonly Revision[]): Revision | Refusal {
+  const template = mapAt(listAt(body)[0], "value");
+  return (
+    revisions.findLast((one) =>
+      one.data === null ? sameMeaning(one.template, template) : sameMeaning(one.data, mapAt(body)),
+    ) ?? refuse("no-such-revision", "The revision that was requested is no longer in the history.", "")
+  );
+}
 
 const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean =>
   startsTheSame(mapAt(object, "spec", "template"), template);

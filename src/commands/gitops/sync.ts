@@ -3,7 +3,7 @@
 import { defineChange } from "../../core/action.ts";
 import { fullName } from "../../core/kube.ts";
 import { flag, flagOf, said } from "../../core/params.ts";
-import { refuse } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
 import { draft } from "../parts/change.ts";
@@ -17,6 +17,7 @@ import {
   readApp,
   readLength,
 } from "./parts/app-change.ts";
+import { whySyncedSince, withBadRevision } from "./parts/argo-revisions.ts";
 import { argoDraft } from "./parts/argo-sync.ts";
 
 export const sync = defineChange({
@@ -37,10 +38,14 @@ export const sync = defineChange({
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
   },
-  needs: ["clusters"],
-  observe: ({ clusters }, args) => readApp(clusters, args.target),
+  needs: ["clusters", "pastChanges"],
+  observe: async ({ clusters, pastChanges }, args) => {
+    const app = await readApp(clusters, args.target);
+    return isRefusal(app) ? app : { ...app, past: await pastChanges.of(fullName(app.ref)) };
+  },
   decide: (app, args, asking) => {
-    if (isArgo(app.object)) return argoDraft(app, args, asking);
+    if (isArgo(app.object))
+      return whySyncedSince(app, args.to, asking) ?? withBadRevision(argoDraft(app, args, asking), app, args.to);
     const name = fullName(app.ref);
     if (args.to !== undefined || args.for !== undefined)
       return refuse(

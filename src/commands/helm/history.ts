@@ -1,8 +1,13 @@
 // `helm history`: every stored revision of a release.
+
 import { defineRead } from "../../core/action.ts";
 import { message, type Part } from "../../core/message.ts";
+import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { age } from "../../kubernetes/age.ts";
+import { badRevisionRisks } from "../parts/bad-revision.ts";
+import { riskParts } from "../render/request.ts";
+import { problemOf } from "./parts/bad-revisions.ts";
 import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./parts/reading.ts";
 import { releaseParams } from "./parts/release.ts";
 
@@ -15,21 +20,31 @@ export const helmHistory = defineRead({
   summary: "List the revisions of a Helm release",
   examples: ["helm history blog -n web"],
   params: releaseParams,
-  needs: readNeeds,
+  needs: [...readNeeds, "pastChanges"],
   looksAt: looksAtRelease,
   observe: async (ports, args) => {
     const found = await findReadable(ports, args);
     if (isRefusal(found)) return found;
-    return { ...found, summaries: await summariesOf(found.helm, found.history.slice(0, detailsRead)) };
+    const newest = found.history.slice(0, detailsRead);
+    const summaries = await summariesOf(found.helm, newest);
+    const known = {
+      history: newest,
+      helm: { summary: async (head: RevisionHead) => summaries[newest.indexOf(head)] ?? found.helm.summary(head) },
+    };
+    const problems = await Promise.all(newest.map((head) => problemOf(known, head, ports.pastChanges)));
+    return { ...found, summaries, problems };
   },
-  answer: ({ title, history, summaries }, _args, { requestedAt }) => {
+  answer: ({ title, history, summaries, problems }, _args, { requestedAt }) => {
     const rows = history.map(({ revision, status, createdAt }, index) => [
-      ...[String(revision), status, age(requestedAt - createdAt)],
+      ...[`${revision}${problems[index] ? " (bad)" : ""}`, status, age(requestedAt - createdAt)],
       ...[summaries[index]?.chart ?? "", summaries[index]?.description ?? ""],
     ]);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: `History of ${title}` },
       { kind: "table", columns: ["REVISION", "STATUS", "AGE", "CHART", "DESCRIPTION"], rows },
+      ...riskParts(
+        history.flatMap(({ revision }, index) => badRevisionRisks(`revision ${revision}`, revision, problems[index])),
+      ),
     ];
     if (rows.length > detailsRead)
       parts.push({ kind: "small", text: [`Details are shown for the newest ${detailsRead}.`] });

@@ -1,8 +1,12 @@
 // `helm rollback`: a release back to the manifests and values of an earlier revision.
+
 import { defineChange } from "../../core/action.ts";
+import { releaseIn } from "../../core/helm.ts";
 import { optionalWordOf } from "../../core/params.ts";
 import type { Draft } from "../../core/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { badRevisionRisks } from "../parts/bad-revision.ts";
+import { problemOf } from "./parts/bad-revisions.ts";
 import { findChangeable, helmAccess, planRelease } from "./parts/plan.ts";
 import { readRevision, releaseParams, revisionOf } from "./parts/release.ts";
 
@@ -20,11 +24,13 @@ export const helmRollback = defineChange({
     ...releaseParams,
     revision: optionalWordOf({ usage: "REVISION", summary: "default: the one deployed before" }, readRevision),
   },
-  needs: ["clusters", "manifests"],
-  observe: async (ports, args): Promise<Draft | Refusal> => {
+  needs: ["clusters", "manifests", "pastChanges"],
+  observe: async (ports, args, { approved = [] }): Promise<Draft | Refusal> => {
     const found = await findChangeable(ports, args);
     if (isRefusal(found)) return found;
-    const to = revisionOf(found, args.revision);
+    // A new plan keeps the revision: "the one deployed before" may be the broken one by now.
+    const asked = releaseIn(approved);
+    const to = revisionOf(found, asked?.base ?? args.revision);
     if (isRefusal(to)) return to;
     if (to === found.newest)
       return refuse(
@@ -34,8 +40,18 @@ export const helmRollback = defineChange({
       );
     const next = await found.helm.content(to);
     if (isRefusal(next)) return next;
+    const hasMoved = asked !== undefined && asked.from.uid !== found.newest.uid;
+    if (hasMoved && found.newest.status === "deployed" && found.current.fingerprint === next.fingerprint)
+      return refuse(
+        "already-so",
+        `${found.title} is back at revision ${to.revision} already, as revision ${found.newest.revision}.`,
+        `Its revisions: \`/ops helm history ${found.words}\``,
+      );
     const title = `Roll back ${found.title} from revision ${found.newest.revision} to ${to.revision}`;
-    return planRelease(found, { action: "rollback", base: to.revision, set: {}, next, title });
+    const planned = await planRelease(found, { action: "rollback", base: to.revision, set: {}, next, title });
+    if (isRefusal(planned)) return planned;
+    const bad = badRevisionRisks("", to.revision, await problemOf(found, to, ports.pastChanges));
+    return { ...planned, risks: [...bad, ...planned.risks] };
   },
   decide: (planned) => planned,
 });

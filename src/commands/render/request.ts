@@ -259,6 +259,8 @@ const stateWords = {
 
 /** The state in words; what is approved for later, or held up, does not say that it is about to start. */
 export function stateOf(request: Request): string {
+  const { alreadyDone } = request;
+  if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && procedureIn(request.plan) !== undefined) return stateWords.executing;

@@ -1,7 +1,7 @@
 // `undo`: a Rollout gets the pod template of an earlier revision, as in pkg/kubectl-argo-rollouts/cmd/undo/undo.go.
 import { defineChange } from "../../core/action.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json.ts";
-import { typedName } from "../../core/kube.ts";
+import { fullName, typedName } from "../../core/kube.ts";
 import { flagOf, target, wholeNumber } from "../../core/params.ts";
 import type { ObjectChange } from "../../core/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -9,9 +9,10 @@ import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { undoTarget } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { patchDeployments } from "../cluster/parts/access.ts";
+import { listMarkedRevisions } from "../cluster/parts/bad-revisions.ts";
 import { noNeighbours } from "../cluster/parts/neighbours.ts";
-import { listRevisions } from "../cluster/parts/revisions.ts";
 import { templateFacts } from "../cluster/parts/template-facts.ts";
+import { badRevisionRisks } from "../parts/bad-revision.ts";
 import { draft, jsonPatch, patchOf, spoken } from "../parts/change.ts";
 import type { Live } from "../parts/live.ts";
 import { goalOf, olderVerb, patchRollouts, seeState, whyNotAsApproved, whyPaused, whyUnseen } from "./parts/plan.ts";
@@ -35,11 +36,11 @@ export const undo = defineChange({
   summary: "Return a Rollout to an earlier revision",
   examples: ["undo recommender", "undo recommender --to 1"],
   params: { target: target(oneRollout), to: flagOf(revision, wholeNumber(revision)) },
-  needs: ["clusters"],
-  observe: async ({ clusters }, args) => {
-    const live = await readRollout(clusters, args.target);
+  needs: ["clusters", "pastChanges"],
+  observe: async (ports, args) => {
+    const live = await readRollout(ports.clusters, args.target);
     if (isRefusal(live)) return live;
-    const revisions = await listRevisions(clusters, live);
+    const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { live, revisions };
   },
   decide: ({ live, revisions }, { to }, asking) => {
@@ -61,6 +62,7 @@ export const undo = defineChange({
     if (hash === now.hash)
       return refuse("already-so", `${name} already runs revision ${wanted.revision}.`, seeState(live));
     const isStable = hash === textAt(live.object, "status", "stableRS");
+    const facts = templateFacts({ ...holder, neighbours: noNeighbours });
     return draft({
       title: `Roll back ${spoken(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(holder, wanted.template)],
@@ -70,7 +72,8 @@ export const undo = defineChange({
         invocation: { verb: "undo", args: { target: name, to: String(now.revision) } },
         says: `Go forward to revision ${now.revision} again`,
       },
-      ...templateFacts({ ...holder, neighbours: noNeighbours }),
+      ...facts,
+      risks: [...badRevisionRisks(fullName(live.ref), wanted.revision, wanted.problem), ...facts.risks],
       notes: [
         isStable
           ? "This is the stable revision, so no step is repeated."

@@ -39,6 +39,8 @@ export interface PlanView {
   readonly state: RequestState;
   /** False also while the rest of its manifest is still to be asked for. */
   readonly isOver: boolean;
+  /** It is done without having run. */
+  readonly isAlreadyDone?: true;
   /** What `done` means: all is read back; a manifest's first stage is; a call was only answered; a schedule is set. */
   readonly reach: "whole" | "first-part" | "answer" | "schedule";
   /** The request for the rest of its manifest, once that is stored. */

@@ -19,6 +19,7 @@ import type { IncidentReports } from "./incident-reports.ts";
 import type { Incidents } from "./incidents.ts";
 import type { Manifests } from "./manifests.ts";
 import type { OnCall } from "./on-call.ts";
+import type { PastChanges } from "./past-changes.ts";
 import type { People } from "./people.ts";
 import type { PolicyFile } from "./policy-file.ts";
 import type { Procedures } from "./procedures.ts";
@@ -35,6 +36,7 @@ export interface Ports {
   readonly onCall: OnCall;
   readonly delegations: Delegations;
   readonly requests: Requests;
+  readonly pastChanges: PastChanges;
   readonly freezes: Freezes;
   readonly campaigns: Campaigns;
   readonly breakGlass: BreakGlasses;

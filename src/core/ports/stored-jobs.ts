@@ -7,6 +7,7 @@ export type JobKind =
   | "remind"
   | "recover"
   | "follow-up"
+  | "duplicates"
   | "look-over"
   | "digest"
   | "grant-warn"

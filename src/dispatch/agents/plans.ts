@@ -90,6 +90,7 @@ async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<Plan
   return {
     ...{ id, version, state, agent, createdAt, expiresAt, endedAt, digest: plan.digest, title: plan.title },
     isOver: hasEnded(request),
+    ...(request.alreadyDone && { isAlreadyDone: true }),
     reach: reachOf(request),
     nextPlan: request.followUpId ?? null,
     says: says + plainText(plannedStartText(request)) + (halted === null ? "" : ` ${halted}`),

@@ -24,6 +24,7 @@ import { requestEvent } from "../record.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { promiseEnd } from "../timed/record.ts";
+import { endIfAlreadyDone } from "./already-done.ts";
 import { carryOut } from "./carry-out.ts";
 import { type Acting, actAs, type Carried, type Executing, type JobOutcome, leaseMs, planAgain } from "./executing.ts";
 import type { MustLeave } from "./leaving.ts";
@@ -116,6 +117,8 @@ async function claimAfterLook(acting: Acting, request: Request): Promise<Request
   const { deps, requester } = acting;
   if (isRefusal(requester)) return requester;
   const fresh = await planAgain(acting, request);
+  const ended = await endIfAlreadyDone(acting, request, fresh);
+  if (ended !== null) return ended;
   if (isRefusal(fresh)) return fresh;
   const plan = asTyped(request.plan, fresh);
   const { since } = deps.policyFile.inForce();

@@ -19,6 +19,7 @@ import type { CardDeps } from "../request/messages.ts";
 import { otherHalt } from "../request/on-hold.ts";
 import { refreshCard } from "../request/refresh-card.ts";
 import { transition } from "../request/transition.ts";
+import { endDuplicatesLater } from "./already-done.ts";
 import { watchForBroken } from "./broken-pod.ts";
 import { followEffect } from "./carry-effect.ts";
 import type { Acting, Executing } from "./executing.ts";
@@ -103,6 +104,7 @@ async function verify(acting: Acting, verifying: Verifying): Promise<void> {
             dueAt: deps.clock.now(),
           });
         if (next.state === "done") await markLater(deps, tx, next);
+        if (next.state === "done") await endDuplicatesLater(deps, tx, next);
         return next.state === "done" && made !== null && !isRefusal(made) ? activate(deps, tx, next, made) : null;
       },
     },

@@ -55,10 +55,11 @@ const ofPods: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "host-p
 /**
  * What the catalogue says of a kind follows from what is in the digest already. It may grow while a request waits: what was
  * countersigned without a high risk that is known by now is asked for anew, and nothing less undoes it. Whether a disruption
- * budget allows any follows from which pods are ready, which changes by itself.
+ * budget allows any follows from which pods are ready, which changes by itself. What is known against a revision
+ * depends on what is still stored and who may read it, and the revision itself is in the digest.
  */
 function isMeaning({ kind, level, catalogued }: RiskFact): boolean {
-  if (kind === "pdb-blocks") return false;
+  if (kind === "pdb-blocks" || kind === "bad-revision") return false;
   return catalogued !== true || level === "high" || ofPods.has(kind);
 }
 

@@ -161,8 +161,10 @@ async function beyondApproval(
   )
     return "Somebody has changed its replicas since the schedule set them.";
   // A service must not stay down because putting back what was there has a lesser risk. The policy is asked all the same.
+  // The undo of a rollback always goes to a revision that was rolled back.
   const risk = risks.find(
-    ({ kind, level }) => !step.risks.includes(kind) && (undone === undefined || level === "high"),
+    ({ kind, level }) =>
+      !step.risks.includes(kind) && (undone === undefined || (level === "high" && kind !== "bad-revision")),
   );
   return risk === undefined ? null : `It has the risk ${risk.kind}, which was not approved.`;
 }

@@ -60,7 +60,8 @@ async function afterRequest(at: AtTurn, request: Request): Promise<Move> {
   const output = writes.length === 0 ? null : await outputOf(at, plan);
   const told = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
   const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
-  const end = state === "done" ? [...(told === undefined ? [plan.title] : []), ...answers] : [request.says];
+  const hasRun = state === "done" && request.alreadyDone === undefined;
+  const end = hasRun ? [...(told === undefined ? [plan.title] : []), ...answers] : [request.says];
   const says = [...end, ...(told === undefined ? [] : [told])].map((one) => one.replace(/[^.!?]$/u, "$&.")).join(" ");
   const result: Ended = {
     ...{ outcome: state === "done" ? "done" : "failed", says, request: id },

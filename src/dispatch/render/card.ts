@@ -16,6 +16,7 @@ import {
   ticketSpan,
   voteParts,
 } from "../../commands/render/request.ts";
+import { askerName } from "../../core/agent.ts";
 import { sentence as commands } from "../../core/command-text.ts";
 import { fullName } from "../../core/kube.ts";
 import {
@@ -274,6 +275,22 @@ export function askedBeforeMessage(
   ]);
 }
 
+/** Somebody else asked first. Their title and reason are left to their card. */
+export function duplicateMessage(
+  first: Request,
+  { missing, link }: { readonly missing: string; readonly link: string | null },
+): Message {
+  const waits = first.state === "planned" || first.state === "pending";
+  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
+  const asked = `${visible(askerName(first.requester))} already asked for this: `;
+  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
+  const channel = { kind: "channel", channelId: first.card.channelId } as const;
+  const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
+  return message(`${asked}${first.id} ${standing}`, [
+    { kind: "text", icon: "info", text: [asked, code(first.id), `. It ${standing}. `, ...card, channel, noVote] },
+  ]);
+}
+
 function startText({ plan, createdAt }: Request): Text {
   return plan.notBefore !== undefined && plan.notBefore > createdAt ? ["at ", time(plan.notBefore)] : ["now"];
 }
@@ -288,7 +305,7 @@ export function resultMessage(request: Request, undoCommand: string | null): Mes
         " ",
         code(request.id),
         ` ${stateOf(request)}: ${request.plan.title}.`,
-        ...(request.says === "" ? [] : [" ", ...saidText(request.says)]),
+        ...(request.says === "" || request.alreadyDone !== undefined ? [] : [" ", ...saidText(request.says)]),
       ],
     },
     ...stepParts(request),

@@ -23,6 +23,7 @@ import type { Invoked } from "../parse/invoke.ts";
 import { inRoomOf, privateIncidentOf } from "../privacy/of-request.ts";
 import { idOnly } from "../privacy/words.ts";
 import { askedBefore, waitingBy } from "./asked-before.ts";
+import { duplicatedBy, isStricter } from "./duplicates.ts";
 import { asProposed, proposedBefore } from "./proposals.ts";
 import { refreshCard } from "./refresh-card.ts";
 import { follow } from "./transition.ts";
@@ -42,13 +43,15 @@ export interface Ask {
   /** The same on every repetition of one delivery: the second one asks nothing. */
   readonly deliveryKey: string;
   readonly proposal?: Proposing | undefined;
+  /** A command of a person or an agent, which can be answered by pointing to anybody's request for the same change. */
+  readonly isTyped?: true;
   /** Asked in the transaction that stores the request: a refusal stores nothing. */
   readonly admits?: (tx: Tx) => Promise<Refusal | null>;
   /** Of a step of a run. `claim` is false where the run has moved on: then nothing is asked. */
   readonly step?: { readonly under: Under; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
 }
 
-/** Asked for already by the same person, and not over: nothing was asked a second time. */
+/** Asked for already, and not over: nothing was asked a second time. */
 export interface AskedBefore {
   readonly kind: "asked-before";
   readonly first: Request;
@@ -101,10 +104,15 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
       return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
     // Read here, since the incident may have become private while the plan was made.
     const hiding = await privateIncidentOf(tx, opened.request);
-    const first = await firstOf(deps, tx, opened.request, asked);
-    if (isRefusal(first)) return first;
-    if (first !== null && (await privateIncidentOf(tx, first))?.id === hiding?.id)
-      return { kind: "asked-before", first };
+    const own = await firstOf(deps, tx, opened.request, asked);
+    if (isRefusal(own)) return own;
+    const isShown = own !== null && (await privateIncidentOf(tx, own))?.id === hiding?.id;
+    const decided = { policy: deps.policy(), question: asked.question };
+    // An agent is always answered with its own earlier plan, which has counted the repetition.
+    if (isShown && (asked.proposal !== undefined || !isStricter(own, opened.request)))
+      return { kind: "asked-before", first: own };
+    const first = asked.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
+    if (first !== null) return { kind: "asked-before", first };
     const taken = (await whyTaken(tx.requests, opened.request)) ?? (await asked.admits?.(tx)) ?? null;
     if (taken !== null) return taken;
     const { reason: reasonInPlan } = asked.asking;

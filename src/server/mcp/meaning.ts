@@ -38,7 +38,8 @@ function ofState(plan: PlanView): string {
   return reach === "first-part" && !isOver ? `${meanings[state]} ${inStages}` : meanings[state];
 }
 
-function doneMeaning({ reach, nextPlan, isOver }: PlanView): string {
+function doneMeaning({ reach, nextPlan, isOver, isAlreadyDone }: PlanView): string {
+  if (isAlreadyDone === true) return "Its goal was already reached, so this plan changed nothing.";
   if (reach === "whole") return meanings.done;
   if (reach === "answer") return "The call was answered. What it changed was not read back.";
   if (reach === "schedule")

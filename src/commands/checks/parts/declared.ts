@@ -67,7 +67,7 @@ async function appliedByBot({ ports }: InCluster, live: Live): Promise<Found> {
   if (annotation(live, requestAnnotation) === "") return null;
   const object = fullName(live.ref);
   const requests = await ports.requests.list({ object, states: ["done"], limit: 20 });
-  const request = requests.find(({ invocation }) => invocation.verb === "apply");
+  const request = requests.find(({ invocation, execution }) => invocation.verb === "apply" && execution !== null);
   // Somebody applied another manifest since, and the server keeps no copy of it.
   if (request === undefined || Date.parse(textAt(applied, "time")) > (request.endedAt ?? 0) + skewMs) return null;
   const denied = ports.checks.denies("request", [], { id: request.id });

@@ -1,0 +1,31 @@
+// Tells whether a revision of a Helm release failed or was rolled back.
+import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
+import type { PastChanges } from "../../../core/ports/past-changes.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+
+interface Release {
+  readonly history: readonly RevisionHead[];
+  readonly helm: Pick<Helm, "summary">;
+}
+
+/** Each step reads a stored revision, which may unpack to 16 MB. */
+const maxSteps = 3;
+
+/** Follows the revision in a sentence, or is null. */
+export async function problemOf(found: Release, head: RevisionHead, past: PastChanges): Promise<string | null> {
+  if (head.status === "failed") return "failed";
+  const next = found.history.find(({ revision }) => revision === head.revision + 1);
+  if (next === undefined) return null;
+  const wentTo = await originOf(found, next);
+  const isRolledBack = wentTo < head.revision && wentTo < (await originOf(found, head));
+  return isRolledBack ? `was rolled back${await past.creditOf(next.request)}` : null;
+}
+
+/** The revision that first had this content. Source: helm pkg/action/rollback.go. */
+async function originOf(found: Release, head: RevisionHead, steps = maxSteps): Promise<number> {
+  const summary = await found.helm.summary(head);
+  const copied = Number(isRefusal(summary) ? 0 : (/^Rollback to (\d+)$/.exec(summary.description)?.[1] ?? 0));
+  if (copied === 0) return head.revision;
+  const earlier = found.history.find(({ revision }) => revision === copied);
+  return earlier === undefined || steps === 1 ? copied : originOf(found, earlier, steps - 1);
+}

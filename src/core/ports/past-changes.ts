@@ -1,0 +1,21 @@
+// The changes that the bot has made to an object, as far as anybody may be told of them.
+import type { Invocation, Plan } from "../plan.ts";
+import type { RequestState } from "../request.ts";
+
+export interface PastChange {
+  readonly invocation: Invocation;
+  readonly plan: Plan;
+  readonly state: RequestState;
+  /** " in inc-1 by r-4k7m2qx", to follow a verb. Empty for a private request. */
+  readonly credit: string;
+}
+
+export interface PastChanges {
+  /** Requests that wrote all their changes, newest first. `object` is a full name. */
+  of(object: string): Promise<readonly PastChange[]>;
+  /** The `credit` of this request; empty where it is not known. */
+  creditOf(request: string): Promise<string>;
+}
+
+/** Where there is no store. */
+export const noPastChanges: PastChanges = { of: async () => [], creditOf: async () => "" };

@@ -1,0 +1,113 @@
+// Ends a request whose goal is reached, right before it would run or as soon as another request has reached it.
+
+import { releaseIn } from "../../core/helm.ts";
+import type { RequestId } from "../../core/ids.ts";
+import { textAt } from "../../core/json.ts";
+import { objectChanges, type Plan, type PreviewedChange } from "../../core/plan.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/request.ts";
+import { meaningFor } from "../../kubernetes/normalise.ts";
+import type { Deps } from "../deps.ts";
+import { privateIncidentOf } from "../privacy/of-request.ts";
+import { waiting } from "../request/asked-before.ts";
+import { requestsLike } from "../request/duplicates.ts";
+import { isMadeIn, isRepeatable, reachesGoalOf } from "../request/same-change.ts";
+import { transition } from "../request/transition.ts";
+import { type Acting, actAs, type Executing, planAgain } from "./executing.ts";
+
+/** Access and later stages are recorded under their own request, so no other one can stand for it. */
+const canBeDoneByAnother = (request: Request): boolean =>
+  request.plan.access === undefined && request.plan.followUp === null && !isRepeatable(request);
+
+/**
+ * `again` is its plan as of now. Answers the ended request, or null where the goal is not known to be reached. Refuses with
+ * `busy` while the other request's result is still being checked.
+ */
+export async function endIfAlreadyDone(
+  acting: Acting,
+  request: Request,
+  again: Plan | Refusal,
+): Promise<Request | Refusal | null> {
+  const { deps } = acting;
+  const isUnchanged = !isRefusal(again) && again.digest === request.plan.digest;
+  if (isUnchanged || !canBeDoneByAnother(request)) return null;
+  const other = await lastToReach(deps, request);
+  if (other !== undefined && other.state !== "done" && other.state !== "verifying") return null;
+  const isReached =
+    other === undefined
+      ? isRefusal(again) && again.code === "already-so" && (await isSoNow(acting, request))
+      : leavesNothingToDo(request, again) || (await areObjectsSo(acting, request));
+  if (!isReached) return null;
+  const by = other === undefined ? null : await idToShow(deps, other, request);
+  if (other?.state === "verifying")
+    return refuse("busy", `Waiting for the result of ${by ?? "another request"}, which made the same change.`, "");
+  return transition(deps, request.id, { kind: "already-done", by, digest: request.plan.digest });
+}
+
+async function lastToReach({ store }: Deps, request: Request): Promise<Request | undefined> {
+  const states = ["verifying", "done", "failed", "unconfirmed", "unknown", "superseded"] as const;
+  return (await requestsLike(store.requests, request, states))
+    .filter((one) => one.execution !== null && (one.endedAt ?? Infinity) >= request.createdAt)
+    .toSorted((a, b) => (b.execution?.startedAt ?? 0) - (a.execution?.startedAt ?? 0))
+    .find((one) => reachesGoalOf(one, request));
+}
+
+async function idToShow({ store }: Deps, other: Request, to: Request): Promise<RequestId | null> {
+  const hiding = await privateIncidentOf(store, other);
+  return hiding === null || hiding.id === to.incident ? other.id : null;
+}
+
+/** Only with another request as evidence: by themselves these refusals can also mean "not now". */
+function leavesNothingToDo({ plan }: Request, again: Plan | Refusal): boolean {
+  if (!isRefusal(again)) return false;
+  const objects = objectChanges(plan.changes);
+  // A step of a Rollout leaves no field to read once it has passed.
+  if (again.code === "plan-drifted") return objects.some(({ statusFields }) => statusFields !== undefined);
+  return again.code === "already-so" || (objects.length === 0 && /^no-such-(target|freeze)$/.test(again.code));
+}
+
+/** Helm's verbs say `already-so` only of equal manifests and values. */
+async function isSoNow(acting: Acting, request: Request): Promise<boolean> {
+  return releaseIn(request.plan.changes) !== undefined || areObjectsSo(acting, request);
+}
+
+async function areObjectsSo(acting: Acting, { plan }: Request): Promise<boolean> {
+  const changes = objectChanges(plan.changes);
+  // The bot undoes a temporary change by itself, and nobody promises that of an equal value.
+  if (changes.length === 0 || changes.length < plan.changes.length || plan.end !== undefined) return false;
+  for (const change of changes) if (!(await isObjectSo(acting, change))) return false;
+  return true;
+}
+
+async function isObjectSo({ clusters }: Acting, change: PreviewedChange): Promise<boolean> {
+  const { object } = change;
+  const live = await clusters.get(object.cluster)?.read(object);
+  if (live === undefined || isRefusal(live)) return false;
+  const isThere = live !== null && (object.uid === "" || textAt(live, "metadata", "uid") === object.uid);
+  return isMadeIn(change, isThere ? meaningFor(change, live) : null);
+}
+
+async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
+  const open = await requestsLike(from.requests, done, [...waiting, "approved"]);
+  return open.filter((one) => one.isUnreadable !== true && canBeDoneByAnother(one) && reachesGoalOf(done, one));
+}
+
+/** In the transaction that ends a request as done, so that a kill leaves no duplicate waiting. */
+export async function endDuplicatesLater({ clock }: Deps, tx: Tx, done: Request): Promise<void> {
+  if ((await waitingDuplicates(tx, done)).length > 0)
+    await tx.jobs.put({ id: `duplicates:${done.id}`, kind: "duplicates", request: done.id, dueAt: clock.now() });
+}
+
+/** One that can't be checked now keeps waiting, and is checked again before it runs. */
+export async function endDuplicates(executing: Executing, id: RequestId): Promise<undefined> {
+  const { store } = executing.deps;
+  const done = await store.requests.get(id);
+  for (const request of done === null ? [] : await waitingDuplicates(store, done)) {
+    // Who approves a planned start wants the state at that time.
+    if ((request.plan.notBefore ?? 0) > executing.deps.clock.now()) continue;
+    const acting = await actAs(executing, request);
+    if (!isRefusal(acting)) await endIfAlreadyDone(acting, request, await planAgain(acting, request));
+  }
+  return undefined;
+}

@@ -1,0 +1,66 @@
+// Finds the open request that a new one would duplicate. The new one is then not stored, and its requester is pointed to the first.
+
+import { reaches } from "../../approvals/break-glass.ts";
+import { covers } from "../../approvals/steps.ts";
+import { releaseIn } from "../../core/helm.ts";
+import { fullName } from "../../core/kube.ts";
+import { changedObjects } from "../../core/plan.ts";
+import type { Policy, Question } from "../../core/policy.ts";
+import type { RequestReads, Tx } from "../../core/ports/store.ts";
+import type { Request, RequestState } from "../../core/request.ts";
+import { privateIncidentOf } from "../privacy/of-request.ts";
+import { waiting } from "./asked-before.ts";
+import { isRepeatable, isSameChange } from "./same-change.ts";
+
+const maxCompared = 50;
+
+/** The newest other requests that may change the same thing. New objects can have their request's id in their name. */
+export async function requestsLike(
+  requests: Pick<RequestReads, "list">,
+  { id, plan }: Request,
+  states: readonly RequestState[],
+): Promise<readonly Request[]> {
+  const object = releaseIn(plan.changes) ? undefined : changedObjects(plan.changes).find(({ uid }) => uid !== "");
+  const found = await requests.list({ states, limit: maxCompared, ...(object && { object: fullName(object) }) });
+  return found.filter((one) => one.id !== id);
+}
+
+interface Decided {
+  readonly policy: Policy;
+  readonly question: Question;
+}
+
+/**
+ * Call it in the transaction that would store `next`, so that of two at the same moment one finds the other. A request that has
+ * written everything is left out: if there is still something to change, that is a new change.
+ */
+export async function duplicatedBy(tx: Tx, next: Request, decided: Decided): Promise<Request | null> {
+  const open = await requestsLike(tx.requests, next, [...waiting, "approved", "executing"]);
+  for (const first of open.toReversed()) {
+    if (first.under !== undefined || !isSameChange(first, next) || wouldHoldUp(first, next, decided)) continue;
+    // A restart that has begun does not pick up what the second requester has changed since.
+    if (first.execution !== null && isRepeatable(next)) continue;
+    if ((await privateIncidentOf(tx, first))?.id !== (await privateIncidentOf(tx, next))?.id) continue;
+    return first;
+  }
+  return null;
+}
+
+/** Whether `next` could run sooner as a request of its own. */
+function wouldHoldUp(first: Request, next: Request, { policy, question }: Decided): boolean {
+  if (first.execution !== null) return false;
+  // Break-glass can't start a proposal, and a halt of agents holds it.
+  if (first.requester.agent !== undefined && next.requester.agent === undefined) return true;
+  if (first.state === "approved") return first.onHold === true && first.requester.userId !== next.requester.userId;
+  if (first.expiresAt <= next.createdAt) return true;
+  const isUrgent = policy.breakGlass !== undefined && reaches(policy.breakGlass, question, "") === null;
+  if (isUrgent && typedVerb(first) !== typedVerb(next)) return true;
+  return isStricter(first, next);
+}
+
+/** Whether `first` still waits for approvals that `next` would not need. */
+export function isStricter({ state, requirement }: Request, next: Request): boolean {
+  return waiting.includes(state) && requirement !== null && !covers(next.requirement, requirement);
+}
+
+const typedVerb = ({ plan }: Request): string => plan.typedAs?.verb ?? plan.verb;

@@ -1,0 +1,33 @@
+// Reads the past changes of an object from the store, and names no private request or incident.
+
+import { parseRequestId } from "../../core/ids.ts";
+import type { PastChanges } from "../../core/ports/past-changes.ts";
+import type { Request } from "../../core/request.ts";
+import type { Deps } from "../deps.ts";
+
+const states = ["verifying", "done", "failed", "unconfirmed", "superseded"] as const;
+const maxRequests = 50;
+
+export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
+  return {
+    async of(object) {
+      const written = (await deps.store.requests.list({ object, states, limit: maxRequests })).filter(hasWrittenAll);
+      const hidden = await deps.store.incidents.ofPrivate(written.map(({ id }) => id));
+      return written.map((request) => {
+        const { invocation, plan, state } = request;
+        return { invocation, plan, state, credit: hidden.has(request.id) ? "" : creditOf(request) };
+      });
+    },
+    async creditOf(text) {
+      const id = parseRequestId(text);
+      const request = id === null ? null : await deps.store.requests.get(id);
+      const isShown = request !== null && (await deps.store.incidents.ofPrivate([request.id])).size === 0;
+      return isShown ? creditOf(request) : "";
+    },
+  };
+}
+
+const hasWrittenAll = ({ execution, plan }: Request): boolean =>
+  execution?.steps.filter(({ state }) => state === "written" || state === "found-done").length === plan.changes.length;
+
+const creditOf = ({ id, incident }: Request): string => `${incident === undefined ? "" : ` in ${incident}`} by ${id}`;

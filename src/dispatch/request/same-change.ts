@@ -1,0 +1,111 @@
+// Compares plans by what they would do, however they were typed and whoever asked.
+
+import { holdsSecrets } from "../../changes/object-content.ts";
+import { canonicalJson } from "../../core/digest.ts";
+import { releaseIn } from "../../core/helm.ts";
+import { type Json, mapAt } from "../../core/json.ts";
+import { fullName, type KubeObject } from "../../core/kube.ts";
+import { objectChanges, type PlannedChange, type PreviewedChange, procedureIn } from "../../core/plan.ts";
+import type { Request } from "../../core/request.ts";
+import { statementIn } from "../../core/statement.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+
+/** Whether both would make the same change, with the same terms. */
+export function isSameChange(one: Request, other: Request): boolean {
+  if (!isComparable(one) || !isComparable(other) || termsOf(one) !== termsOf(other)) return false;
+  if (contentOf(one) === contentOf(other)) return true;
+  // New objects, settings and effects often hold the requester's name or reason, so there the command counts.
+  const isOfLiveObjects = one.plan.changes.some(
+    (change) => change.kind === "release" || (change.kind === "object" && change.operation !== "create"),
+  );
+  return !isOfLiveObjects && commandOf(one) === commandOf(other);
+}
+
+/**
+ * Whether doing it twice differs from doing it once, as with a restart or a Job. Such a plan writes its own id or time, since
+ * nothing else would change.
+ */
+export function isRepeatable(request: Request): boolean {
+  const { plan, invocation } = request;
+  if (procedureIn(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
+  // Spark and outside systems number their runs themselves.
+  if (/\b(re)?run$/.test(plan.verb)) return true;
+  // A sync carries its id only so that it can be followed.
+  if (invocation.verb === "sync" && invocation.args.to !== undefined) return false;
+  const written = canonicalJson(objectChanges(plan.changes).map(contentOfChange));
+  return withoutStamps(written, request) !== written;
+}
+
+/** Whether `done` left the state that `request` asks for, even if it started from another one. */
+export function reachesGoalOf(done: Request, request: Request): boolean {
+  if (isSameChange(done, request)) return true;
+  const [left, wanted] = [releaseIn(done.plan.changes), releaseIn(request.plan.changes)];
+  if (wanted !== undefined) return left?.action !== "test" && left?.fingerprint === wanted.fingerprint;
+  const made = objectChanges(done.plan.changes);
+  return request.plan.changes.every((change) => {
+    if (change.kind !== "object") return false;
+    const same = made.find(({ object }) => fullName(object) === fullName(change.object));
+    return same !== undefined && same.object.uid === change.object.uid && isMadeIn(change, same.after);
+  });
+}
+
+/** Whether the object has every value that the change would write. null: there is no such object. */
+export function isMadeIn({ before, after }: PreviewedChange, object: KubeObject | null): boolean {
+  if (after === null || object === null) return after === object;
+  const written = fieldDifferences(before ?? {}, after).filter(({ path }) => !path.endsWith(changeCause));
+  const differing = fieldDifferences(after, object).filter((one) => before !== null || one.before !== undefined);
+  return (
+    written.length > 0 &&
+    !differing.some(({ path }) => written.some((one) => isWithin(path, one.path) || isWithin(one.path, path)))
+  );
+}
+
+const changeCause = '["kubernetes.io/change-cause"]';
+
+const isWithin = (path: string, outer: string): boolean =>
+  path.startsWith(outer) && ["", ".", "["].includes(path.charAt(outer.length));
+
+/** Pointing to a request with secret values would confirm a guess. Statements and deployments have keys of their own. */
+function isComparable({ plan, isUnreadable }: Request): boolean {
+  const hasSecrets = plan.changes.some((change) =>
+    change.kind === "object" ? holdsSecrets(change) : change.kind === "effect" && change.unshown !== undefined,
+  );
+  return isUnreadable !== true && !hasSecrets && statementIn(plan) === undefined && plan.triggeredBy === undefined;
+}
+
+function termsOf(request: Request): string {
+  const { end, notBefore, access, followUp, commit, isInDrill, drill } = request.plan;
+  const granted = access && [access.kind, access.role, access.where, access.beneficiary.userId, access.lengthMs];
+  const terms = [end, notBefore, granted, followUp, commit, isInDrill, drill !== undefined, request.endsWith];
+  return withoutStamps(JSON.stringify(terms), request);
+}
+
+function commandOf(request: Request): string {
+  const { invocation, plan } = request;
+  return withoutStamps(canonicalJson([invocation.verb, invocation.args, plan.title]), request);
+}
+
+function contentOf(request: Request): string {
+  return withoutStamps(canonicalJson(request.plan.changes.map(contentOfChange)), request);
+}
+
+function contentOfChange(change: PlannedChange): Json {
+  switch (change.kind) {
+    case "object": {
+      const { object, before, after } = change;
+      const fields = after && fieldDifferences(before, after).map((one) => [one.path, one.after ?? null]);
+      return [fullName(object), object.uid, change.operation, mapAt(before, "status"), fields];
+    }
+    case "release":
+      return [change.cluster, change.namespace, change.name, change.action, change.from.uid, change.fingerprint];
+    default:
+      return JSON.stringify(change);
+  }
+}
+
+/** Takes out the request's id and its time, in the forms in which verbs write them. */
+function withoutStamps(text: string, { id, createdAt }: Request): string {
+  const time = new Date(createdAt).toISOString();
+  const stamps = [id, time, `${time.slice(0, 19)}Z`, String(createdAt), `"${Math.floor(createdAt / 1_000)}"`];
+  return stamps.filter(({ length }) => length >= id.length).reduce((rest, one) => rest.replaceAll(one, "*"), text);
+}
