@@ -1,9 +1,11 @@
 // The verbs that read Helm releases, in a process whose peak memory is theirs alone.
+
 import { randomBytes } from "node:crypto";
 import { systemClock } from "../../src/clock.ts";
 import { helmHistory } from "../../src/commands/helm/history.ts";
 import { helmList } from "../../src/commands/helm/list.ts";
 import { asClusterName } from "../../src/core/ids.ts";
+import { noPastChanges } from "../../src/core/ports/past-changes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
@@ -20,7 +22,7 @@ await servePart(async () => {
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   const checks = { denies: () => null, risksOf: () => [], memory: async () => null };
-  const ports = { clusters, manifests: openManifests(), checks };
+  const ports = { clusters, manifests: openManifests(), checks, pastChanges: noPastChanges };
   const args = { cluster: undefined, namespace: "web", release: "large", allNamespaces: false };
   const answers = {
     async list() {

@@ -89,6 +89,7 @@ function whyNotUnder(
   if (setBy.kind === "proposed") return `no approver has confirmed ${severity} for the current service of ${id}`;
   const set = `${setterWords(setBy)} set ${id} to ${severity}`;
   if (setBy.kind === "alert" && setBy.hasStopped === true) return `${set}, but has stopped firing`;
+  if (setBy.kind === "alert" && setBy.doubt !== undefined) return `${set}, but ${setBy.doubt}`;
   if (setBy.kind === "alert") return setBy.isTrusted ? null : `${set}, but is no longer trusted for that`;
   if (setBy.kind === "involved") return `${set}, but requested this, wrote it or gets the access`;
   return couldApprove(setBy, effect.requirement) ? null : `${set}, but can't approve under this rule`;

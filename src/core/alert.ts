@@ -25,6 +25,8 @@ export interface SentAlert {
   readonly key: string;
   readonly isFiring: boolean;
   readonly alert: FiredAlert;
+  /** Of its delivery: a hash of the group's key, and whether Alertmanager left alerts of the group out. */
+  readonly group?: { readonly key: string; readonly isTruncated: boolean };
 }
 
 export const fingerprintOf = ({ key }: Pick<SentAlert, "key">): string => key.split("@")[0] ?? "";

@@ -29,7 +29,14 @@ export interface ChannelIncident extends OpenIncident {
 /** Who set the severity, as they stand now. */
 export type SetBy =
   | { readonly kind: "proposed" }
-  | { readonly kind: "alert"; readonly name: string; readonly isTrusted: boolean; readonly hasStopped?: true }
+  | {
+      readonly kind: "alert";
+      readonly name: string;
+      readonly isTrusted: boolean;
+      readonly hasStopped?: true;
+      /** Why it is not known to fire now, to follow "but". */
+      readonly doubt?: string;
+    }
   /** `involved`: the requester, an author or the beneficiary. `gone`: no longer a member, or an account. */
   | { readonly kind: "involved" | "gone"; readonly name: string }
   | { readonly kind: "person"; readonly name: string; readonly who: Asker };

@@ -100,6 +100,8 @@ export interface Incident {
   readonly alert: FiredAlert | null;
   /** Of those that the webhook brought. */
   readonly alerts: { readonly all: number; readonly firing: number };
+  /** Groups whose last delivery was truncated. While there is one, more alerts may fire than are counted. */
+  readonly truncatedGroups?: readonly string[];
   readonly impact: string | null;
   readonly cause: string | null;
   /** The newest request of its channel. */

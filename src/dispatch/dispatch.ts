@@ -29,6 +29,7 @@ import { leaveWatchers, type Watchers } from "./execute/verify.ts";
 import { tellWaits } from "./execute/waits.ts";
 import { guard } from "./guard.ts";
 import { type Handling, handle } from "./handle.ts";
+import { checkAlerts, startAlertChecks } from "./incidents/check-alerts.ts";
 import { hear } from "./incidents/heard.ts";
 import { incidentJob } from "./incidents/jobs.ts";
 import { parsingOnce } from "./parse/parse-once.ts";
@@ -109,6 +110,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     async start() {
       await adoptOrphans(deps);
       await sweepGrants(deps);
+      await startAlertChecks(deps);
       const { signal } = stopping;
       behind = Promise.all([
         flushReads(handling, signal),
@@ -246,6 +248,7 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
     report: (job, signal) => runReport(handling, job, signal),
     run: (job, signal) => advanceRun(handling, job, signal),
     incident: (job) => incidentJob(handling, job),
+    "check-alerts": () => checkAlerts(deps),
     schedule: (job) => scheduleDue(handling, job),
     duplicates: (job) => endDuplicates(handling, job.request),
     "follow-up": (job) => askFollowUp(handling, job.request),

@@ -60,7 +60,7 @@ export function withSettingAlerts(before: Incident, after: Incident, own: readon
 }
 
 /** The severity stays. The powers go with the last alert that set it: that alert was the second word. */
-export function withoutAlerts(incident: Incident, ended: readonly FiredAlert[]): IncidentStep {
+export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAlert, "name">[]): IncidentStep {
   const { severityBy, severity, id } = incident;
   const name = settingAlert(severityBy);
   const count = ended.filter((one) => one.name === name).length;
@@ -77,7 +77,7 @@ export function withoutAlerts(incident: Incident, ended: readonly FiredAlert[]):
 }
 
 /** `Alerts HighErrorRate (3), PodDown` */
-export function alertNames(alerts: readonly FiredAlert[]): string {
+export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string {
   const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
     length === 1 ? name : `${name} (${length})`,
   );

@@ -33,6 +33,7 @@ export function mergeSteps(
     acknowledgedAt: times.length === 0 ? null : Math.max(into.declaredAt, Math.min(...times)),
     startedAt: Math.min(from.startedAt, into.startedAt),
     alerts: { all: from.alerts.all + into.alerts.all, firing: from.alerts.firing + into.alerts.firing },
+    ...(from.truncatedGroups && { truncatedGroups: [...(into.truncatedGroups ?? []), ...from.truncatedGroups] }),
     merged: [...into.merged, from.id, ...from.merged],
     ...(from.bound && { bound: [...(into.bound ?? []), ...from.bound] }),
     linked: into.linked.filter((id) => id !== from.id),

@@ -48,7 +48,14 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
     ...drillParts(incident),
     ...line("Lead", [roles.lead?.name ?? (isOngoing(incident) ? "nobody yet. Who leads?" : "nobody"), ...others]),
     ...findings(incident),
-    ...line("Alerts", alerts.all === 0 ? null : `${alerts.firing} of ${alerts.all} firing`),
+    ...line(
+      "Alerts",
+      alerts.all === 0
+        ? null
+        : incident.truncatedGroups?.length
+          ? `${alerts.firing} of the ${alerts.all} delivered firing; Alertmanager left more out`
+          : `${alerts.firing} of ${alerts.all} firing`,
+    ),
     ...line("Next update", isOngoing(incident) ? ["due ", time(updateDue(incident, config))] : null),
     ...buttonRow(buttonsOf(incident)),
     { kind: "small", text: footer(incident) },

@@ -30,6 +30,7 @@ const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   run: "people",
   schedule: "people",
   incident: "people",
+  "check-alerts": "people",
   prune: "people",
 };
 

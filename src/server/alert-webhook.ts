@@ -5,7 +5,7 @@ import type { SentAlert } from "../core/alert.ts";
 import { firedAlert } from "../core/alert.ts";
 import { digestOfText } from "../core/digest.ts";
 import type { Json } from "../core/json.ts";
-import { at, listAt, mapAt, textAt } from "../core/json.ts";
+import { at, listAt, mapAt, numberAt, textAt } from "../core/json.ts";
 import type { Route } from "./route.ts";
 import { plain } from "./route.ts";
 
@@ -53,7 +53,11 @@ export function readDelivery(body: string): readonly SentAlert[] | string {
     return `the body has ${all.length} alerts, and the limit is ${alertsMost}: set max_alerts`;
   const read = all.map(readAlert);
   const wrong = read.findIndex((one) => typeof one === "string");
-  return wrong === -1 ? (read as SentAlert[]) : `alerts[${wrong}] ${read[wrong]}`;
+  const group = {
+    key: digestOfText(textAt(delivery, "groupKey")),
+    isTruncated: numberAt(delivery, 0, "truncatedAlerts") > 0,
+  };
+  return wrong === -1 ? (read as SentAlert[]).map((one) => ({ ...one, group })) : `alerts[${wrong}] ${read[wrong]}`;
 }
 
 function readAlert(alert: Json): SentAlert | string {

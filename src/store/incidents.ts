@@ -7,6 +7,7 @@ import type { IncidentReads, KnownAlert } from "../core/ports/incidents.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
+import type { Tables } from "./tables.ts";
 import type { Transaction } from "./under-way.ts";
 
 /** The database is asked for at each read, because a transaction begins only when it needs one. */
@@ -62,8 +63,7 @@ export function incidentReads(of: { readonly database: Database }): IncidentRead
       const known: KnownAlert[] = [];
       for (const some of chunks(fingerprints)) {
         const all = of.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
-        for (const { key, incident } of await all.where("firing", "=", 1).execute())
-          known.push({ key, incident, isFiring: true });
+        known.push(...(await all.where("firing", "=", 1).execute()).map(alertOf));
       }
       return known;
     },
@@ -71,11 +71,17 @@ export function incidentReads(of: { readonly database: Database }): IncidentRead
       const known: KnownAlert[] = [];
       for (const some of chunks(keys)) {
         const rows = await of.database.selectFrom("incident_alerts").selectAll().where("key", "in", some).execute();
-        known.push(...rows.map(({ key, incident, firing }) => ({ key, incident, isFiring: Number(firing) === 1 })));
+        known.push(...rows.map(alertOf));
       }
       return known;
     },
+    alertsOf: async (id) =>
+      (await of.database.selectFrom("incident_alerts").selectAll().where("incident", "=", id).execute()).map(alertOf),
   };
+}
+
+function alertOf({ key, incident, firing, name, heard_at, listed_by }: Tables["incident_alerts"]): KnownAlert {
+  return { key, incident, isFiring: Number(firing) === 1, name, heardAt: Number(heard_at), listedBy: listed_by };
 }
 
 export function incidentsIn(transaction: Transaction): Tx["incidents"] {
@@ -139,13 +145,18 @@ export function incidentsIn(transaction: Transaction): Tx["incidents"] {
     async putAlerts(alerts) {
       for (const some of chunks(alerts))
         transaction.later({
-          sql: `INSERT INTO incident_alerts (key, fingerprint, incident, firing) VALUES ${some.map(() => "(?, ?, ?, ?)").join(", ")}
-            ON CONFLICT (key) DO UPDATE SET firing = excluded.firing`,
-          params: some.flatMap(({ key, incident, isFiring }) => [
+          sql: `INSERT INTO incident_alerts (key, fingerprint, incident, firing, name, heard_at, listed_by)
+            VALUES ${some.map(() => "(?, ?, ?, ?, ?, ?, ?)").join(", ")}
+            ON CONFLICT (key) DO UPDATE SET incident = excluded.incident, firing = excluded.firing, name = excluded.name,
+              heard_at = excluded.heard_at, listed_by = excluded.listed_by`,
+          params: some.flatMap(({ key, incident, isFiring, name, heardAt, listedBy }) => [
             key,
             fingerprintOf({ key }),
             incident,
             Number(isFiring),
+            name,
+            heardAt,
+            listedBy,
           ]),
         });
     },

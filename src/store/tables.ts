@@ -63,7 +63,15 @@ export interface Tables {
   /** The ids and channels of private incidents that were pruned. */
   readonly pruned_private: { key: string };
   readonly incident_reports: { incident: string; version: number; body: string; content: string };
-  readonly incident_alerts: { key: string; fingerprint: string; incident: string; firing: number };
+  readonly incident_alerts: {
+    key: string;
+    fingerprint: string;
+    incident: string;
+    firing: number;
+    name: string;
+    heard_at: number;
+    listed_by: string;
+  };
   readonly links: LinkRow;
   readonly sign_ins: {
     id: string;

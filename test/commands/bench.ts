@@ -1,5 +1,5 @@
 // Verbs on the sample cluster through the real grammar and the real adapter, without Slack: what is answered, what is planned.
-import { noPastChanges } from "../../src/core/ports/past-changes.ts";
+
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,6 +12,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { Plan } from "../../src/core/plan.ts";
 import type { Ports } from "../../src/core/ports/index.ts";
+import { noPastChanges } from "../../src/core/ports/past-changes.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { invoke, invokeAgain } from "../../src/dispatch/parse/invoke.ts";
@@ -28,8 +29,8 @@ export interface Bench {
   readonly ports: Ports;
   /** The answer of a read as text, or `code: message hint`. */
   read(text: string, document?: string): Promise<string>;
-  /** What a change would do. */
-  plan(text: string, document?: string): Promise<Plan | Refusal>;
+  /** What a change would do. With `approved` it is planned again. */
+  plan(text: string, document?: string, approved?: Plan["changes"]): Promise<Plan | Refusal>;
   /** The next stage of a plan, as it is asked for by itself. */
   next(plan: Plan): Promise<Plan | Refusal>;
   close(): Promise<void>;
@@ -96,10 +97,13 @@ export async function openBench(
     const typed = document === undefined ? parsed.typed : { ...parsed.typed, manifest: document };
     return invoke(clusters, { ...parsed, typed }, { objects: [], cluster: null, namespace: null });
   };
-  const planned = async (one: Awaited<ReturnType<typeof invoked>>): Promise<Plan | Refusal> => {
+  const planned = async (
+    one: Awaited<ReturnType<typeof invoked>>,
+    approved?: Plan["changes"],
+  ): Promise<Plan | Refusal> => {
     if (isRefusal(one)) return one;
     const { action, args } = one;
-    return prepare(deps, all, { action, args, asking, digestKey: "key" });
+    return prepare(deps, all, { action, args, asking: { ...asking, ...(approved && { approved }) }, digestKey: "key" });
   };
   return {
     sample,
@@ -113,7 +117,7 @@ export async function openBench(
       const answer = action.answer?.(facts, args, asking);
       return answer === undefined ? "" : said(answer);
     },
-    plan: async (text, document) => planned(await invoked(text, document)),
+    plan: async (text, document, approved) => planned(await invoked(text, document), approved),
     async next({ followUp }) {
       const action = verbs.get(followUp?.verb ?? "");
       if (followUp === null || action === undefined) throw new Error("nothing follows");

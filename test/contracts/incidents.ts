@@ -51,27 +51,32 @@ export function incidentRules(rule: Rule): void {
     assert.deepEqual(new Set(await entries("#1")), new Set([edited, other]));
   });
 
+  const checked = { name: "Slow", heardAt: 1_800_000_000_000, listedBy: "alertmanager 5" };
+
   rule("the alerts that fire are found by their fingerprint", async (store) => {
-    const all = ["a@1", "a@2", "ab@1"].map((key) => ({ key, incident: "inc-1", isFiring: key !== "a@2" }));
+    const all = ["a@1", "a@2", "ab@1"].map((key) => ({ ...checked, key, incident: "inc-1", isFiring: key !== "a@2" }));
     await store.transact(({ incidents }) => incidents.putAlerts(all));
     assert.deepEqual([await store.incidents.firing(["a"]), await store.incidents.firing([])], [[all[0]], []]);
   });
 
   rule("an incident's alerts are known by key however many they are, end, and move", async (store) => {
     const all = Array.from({ length: 1_201 }, (_, n) => ({
+      ...checked,
       key: `${n}`,
       incident: `inc-${1 + (n % 2)}`,
       isFiring: true,
     }));
+    const ended = { key: "0", incident: "inc-4", isFiring: false, name: "Slower", heardAt: 7, listedBy: "" };
     await store.transact(async ({ incidents }) => {
       await incidents.putAlerts(all);
       await incidents.putAlerts([]);
       await incidents.moveAlerts("inc-1", "inc-3");
-      await incidents.putAlerts([{ key: "0", incident: "inc-1", isFiring: false }]);
+      await incidents.putAlerts([ended]);
     });
     const { alerts } = store.incidents;
     assert.equal((await alerts(all.map(({ key }) => key))).length, all.length);
-    assert.deepEqual(await alerts(["0", "unknown"]), [{ key: "0", incident: "inc-3", isFiring: false }]);
+    assert.deepEqual(await alerts(["0", "unknown"]), [ended]);
+    assert.equal((await store.incidents.alertsOf("inc-3")).length, 600);
     assert.deepEqual([await alerts(["1"]), await alerts([])], [[all[1]], []]);
   });
 

@@ -32,6 +32,8 @@ export type OpenJobs = (t: TestContext) => Promise<JobsBed>;
 const kinds: readonly JobKind[] = [
   ...(["execute", "expire", "remind", "recover", "follow-up", "look-over", "digest"] as const),
   ...([
+    "duplicates",
+    "check-alerts",
     "grant-warn",
     "grant-end",
     "timed",

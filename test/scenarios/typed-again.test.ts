@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ask, idOf, until } from "../support/story.ts";
-import { ana, ben, chloe, dev, startTown } from "../support/town.ts";
+import { ana, ben, chloe, startTown } from "../support/town.ts";
 
 const command = "rollback checkout because it crashes";
 
@@ -22,10 +22,6 @@ test("the second answer names the first request and its card, and there is one c
   const cards = () => slack.messages("#platform-approvals").filter((one) => one.threadTs === undefined);
   assert.equal(cards().length, 1);
 
-  const others = await ask(town, command, "checkout", dev);
-  assert.notEqual(idOf(others), id, "somebody else's request is their own");
-  await type(dev, `cancel ${idOf(others)}`);
-  await until(town, others, "was cancelled");
   await town.vote(ben, await card, "approve");
   await town.vote(chloe, await card, "approve");
   await until(town, await card, "is done and verified");

@@ -38,7 +38,7 @@ export function storeWhole(store: Store, incident: Incident): Promise<void> {
   return store.transact(async (tx) => {
     await tx.incidents.put(incident);
     await tx.incidents.putEntry(sampleEntry(1, { incident: id }));
-    await tx.incidents.putAlerts([{ key: id, incident: id, isFiring: false }]);
+    await tx.incidents.putAlerts([{ key: id, incident: id, isFiring: false, name: "Slow", heardAt: 1, listedBy: "" }]);
     await tx.incidents.addReport(sampleReport(id, 1));
   });
 }

@@ -7,6 +7,7 @@ export interface SampleRevision {
   readonly name: string;
   readonly revision: number;
   readonly status: string;
+  readonly description?: string;
   readonly objects: readonly JsonObject[];
   readonly values?: JsonObject;
   readonly hooks?: JsonObject[];
@@ -15,10 +16,11 @@ export interface SampleRevision {
 const namespace = "web";
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-export function revisionSecret({ name, revision, status, objects, values = {}, hooks = [] }: SampleRevision) {
+export function revisionSecret(sample: SampleRevision) {
+  const { name, revision, status, objects, values = {}, hooks = [] } = sample;
   const release = {
     ...{ name, namespace, version: revision, config: values, hooks },
-    info: { status, description: revision === 1 ? "Install complete" : "Upgrade complete" },
+    info: { status, description: sample.description ?? (revision === 1 ? "Install complete" : "Upgrade complete") },
     chart: { metadata: { apiVersion: "v2", name, version: `1.${revision}.0` }, values: { replicas: 2 } },
     manifest: objects.map((object) => `---\n${JSON.stringify(object)}\n`).join(""),
   };

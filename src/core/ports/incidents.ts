@@ -27,6 +27,12 @@ export interface KnownAlert {
   readonly key: string;
   readonly incident: string;
   readonly isFiring: boolean;
+  /** Empty where an older version stored it. */
+  readonly name: string;
+  /** When it began or ended, or when a trusted one was last delivered. 0: not known. */
+  readonly heardAt: number;
+  /** The Alertmanager that has listed it and the start of its process, with a space between. Empty: none has. */
+  readonly listedBy: string;
 }
 
 export interface IncidentReads {
@@ -49,6 +55,7 @@ export interface IncidentReads {
   /** The starts of these alerts that have not ended. */
   firing(fingerprints: readonly string[]): Promise<readonly KnownAlert[]>;
   alerts(keys: readonly string[]): Promise<readonly KnownAlert[]>;
+  alertsOf(incident: string): Promise<readonly KnownAlert[]>;
   /** Whether this is the id or a channel of a private incident that was pruned. Its audit records may still be there. */
   wasPrivate(key: string): Promise<boolean>;
   report(id: string, version: number): Promise<Report | null>;

@@ -1,5 +1,5 @@
 // What an outside system knows of a place in a cluster: alerts that fire, requests that fail. It helps to tell what is wrong there.
-import type { FiredAlert } from "../alert.ts";
+import type { FiredAlert, SentAlert } from "../alert.ts";
 import type { Picture } from "../picture.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -36,6 +36,15 @@ export interface Signal {
   readonly picture?: Picture;
 }
 
+/** A system that sends alerts to the webhook, and can be asked about them. */
+export interface AlertSource {
+  /** All that fire now, or those of this name, silenced and inhibited ones too. */
+  firing(name?: string): Promise<readonly SentAlert[] | Refusal>;
+  /** When its process started, in ms. It keeps no alert over a restart. */
+  startedAt(): Promise<number | Refusal>;
+}
+
 export interface Signals {
+  readonly source?: AlertSource;
   about(place: SignalPlace): Promise<readonly Signal[] | Refusal>;
 }

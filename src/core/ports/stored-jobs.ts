@@ -25,6 +25,7 @@ export type JobKind =
   | "run"
   | "schedule"
   | "incident"
+  | "check-alerts"
   | "prune";
 
 export interface Job {

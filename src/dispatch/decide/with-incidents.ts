@@ -12,6 +12,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/request.ts";
 import type { Deps } from "../deps.ts";
+import { whyNotFiring } from "../incident-record/alert-sources.ts";
 import { ongoingIncidents } from "../incident-record/find.ts";
 import { type GateReader, withGates } from "../quality/gate.ts";
 import { whyAnother } from "./requester.ts";
@@ -23,7 +24,7 @@ export interface RequestedIn extends Pick<Request, "requester" | "authors"> {
   readonly verb: string;
 }
 
-type Knowing = Pick<Deps, "policy" | "store" | "people" | "inForce" | "systems"> & GateReader;
+type Knowing = Pick<Deps, "policy" | "store" | "people" | "inForce" | "systems" | "clock"> & GateReader;
 
 /** The channel that a private incident has left gives no powers: outsiders are still in it. */
 export function typedIn(
@@ -58,11 +59,22 @@ export async function withIncidents(
     .filter((one) => parts.some(({ places }) => places.length === 0 || places.some((place) => mayBeAbout(one, place))));
   const incident = origin?.incident === undefined ? null : await deps.store.incidents.get(origin.incident);
   if (origin === undefined || incident === null) return { ...question, incidents: { open } };
-  const setBy = await setterOf(deps, incident, { origin, gains: question.beneficiary?.userId });
+  const setter = await setterOf(deps, incident, { origin, gains: question.beneficiary?.userId });
+  const setBy =
+    isRefusal(setter) || parts.every(({ places }) => places.length === 0)
+      ? setter
+      : await withDoubt(deps, incident, setter);
   // `halt` has no place, is never relaxed, and must not wait for the directory.
   if (isRefusal(setBy)) return question.places.length === 0 ? { ...question, incidents: { open } } : setBy;
   const { state, isDrill } = incident;
   return { ...question, incidents: { open, here: { ...factsOf(incident), state, isDrill, setBy, verb: origin.verb } } };
+}
+
+/** Asked at every decision, so also right before a relaxed request runs. */
+async function withDoubt(deps: Knowing, incident: Incident, setBy: SetBy): Promise<SetBy> {
+  if (setBy.kind !== "alert" || !setBy.isTrusted || setBy.hasStopped === true) return setBy;
+  const doubt = await whyNotFiring(deps, incident, setBy.name);
+  return doubt === null ? setBy : { ...setBy, doubt };
 }
 
 function factsOf({ id, severity, service, isPrivate }: Incident): OpenIncident {

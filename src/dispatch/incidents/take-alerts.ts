@@ -3,19 +3,25 @@
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
 import type { FiredAlert, SentAlert } from "../../core/alert.ts";
-import { alertTitle, fingerprintOf, startOf } from "../../core/alert.ts";
+import { alertTitle } from "../../core/alert.ts";
+import { noRequest } from "../../core/ids.ts";
 import type { Incident } from "../../core/incident.ts";
 import { isOngoing } from "../../core/incident.ts";
+import type { Message } from "../../core/message.ts";
 import type { Person } from "../../core/person.ts";
+import type { KnownAlert } from "../../core/ports/incidents.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { Rated } from "../../incidents/alerts.ts";
 import { alertNames, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "../../incidents/alerts.ts";
 import { isAboutTheSame, mostOngoing, openIncident } from "../../incidents/open.ts";
 import type { Happening, IncidentStep } from "../../incidents/step.ts";
 import { commandButton, notice } from "../../incidents/words.ts";
 import type { Deps } from "../deps.ts";
+import { alertSources, listAlerts } from "../incident-record/alert-sources.ts";
 import { ongoingIncidents } from "../incident-record/find.ts";
 import { storeStep } from "../incident-record/store-step.ts";
+import { type AlertNews, type BegunAlert, needsCheck, newsOf } from "./alert-news.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
 import { defaultCluster } from "./service.ts";
 
@@ -37,48 +43,86 @@ interface Taking {
   readonly open: Map<string, Incident>;
 }
 
-/** Durable when it resolves. An alert that is known opens nothing, even where its incident was resolved. */
+/** Durable when it resolves. An alert that is known to fire opens nothing, even where its incident was resolved. */
 export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): Promise<void> {
+  const isChecked = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
+  const listing = isChecked ? await listAlerts(deps) : null;
+  const trusted = deps.inForce().incidents.alerts?.trusted ?? {};
+  await withTaking(deps, async (taking) => {
+    const { tx } = taking;
+    const news = await newsOf(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
+    await storeNews(taking, { ...news, ended: [] });
+    await noteTruncation(taking, delivered);
+    await storeNews(taking, { begun: [], ended: news.ended, updated: [] });
+    if (isChecked || news.begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
+  });
+  deps.nudge();
+}
+
+/** One job for all incidents; none where there is no Alertmanager to ask. */
+export function alertCheckJobs(deps: Deps): readonly Job[] {
+  const job = { id: "check-alerts", kind: "check-alerts", request: noRequest, dueAt: deps.clock.now() } as const;
+  return alertSources(deps).length === 0 ? [] : [job];
+}
+
+/** One transaction, as the account of the webhook. */
+export async function withTaking(deps: Deps, work: (taking: Taking) => Promise<void>): Promise<void> {
   const { accounts, incidents: config } = deps.inForce();
   const account = accounts.find(({ name }) => name === config.alerts?.account);
   if (account === undefined) throw new Error("incidents.alerts names no account");
   const actor = accountPerson(account, config.timeZone);
   const announcedIn = await announcementChannel(deps, deps.channels.approvals);
-  const sent = new Map(delivered.map((one) => [one.key, one]));
   await deps.store.transact(async (tx) => {
-    const known = await tx.incidents.alerts([...sent.keys()]);
-    const ended = await endedBy(tx, delivered);
-    const keys = new Set(known.map(({ key }) => key));
-    const fresh = [...sent.values()].filter(({ key, isFiring }) => isFiring && !keys.has(key));
-    if (fresh.length + ended.length === 0) return;
-    const taking = {
-      deps,
-      tx,
-      actor,
-      announcedIn,
-      open: new Map((await ongoingIncidents(tx)).map((one) => [one.id, one])),
-    };
-    await begin(taking, fresh);
-    await tx.incidents.putAlerts(ended.map((one) => ({ ...one, isFiring: false })));
-    for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident))
-      await end(
-        taking,
-        id,
-        some.map(({ alert }) => alert),
-      );
+    const open = new Map((await ongoingIncidents(tx)).map((one) => [one.id, one]));
+    await work({ deps, tx, actor, announcedIn, open });
   });
 }
 
-/** When an alert starts again between two notifications, Alertmanager never sends the end of its earlier start. */
-async function endedBy(tx: Tx, delivered: readonly SentAlert[]) {
-  const newest = new Map(delivered.toSorted((a, b) => startOf(a) - startOf(b)).map((one) => [fingerprintOf(one), one]));
-  return (await tx.incidents.firing([...newest.keys()])).flatMap((known) => {
-    const sent = newest.get(fingerprintOf(known));
-    if (sent === undefined) return [];
-    const isOver = sent.key === known.key ? !sent.isFiring : startOf(sent) > startOf(known);
-    return isOver ? [{ ...known, alert: sent.alert }] : [];
-  });
+export async function storeNews(taking: Taking, { begun, ended, updated }: AlertNews): Promise<void> {
+  const homes = Map.groupBy(begun, ({ firedIn = "" }) =>
+    taking.open.get(firedIn)?.isPrivate === false ? firedIn : null,
+  );
+  for (const [id, some] of homes) await (id === null ? begin(taking, some) : join(taking, id, some));
+  await taking.tx.incidents.putAlerts([...updated, ...ended.map((one) => ({ ...one, isFiring: false }))]);
+  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await end(taking, id, some);
 }
+
+/** Alertmanager leaves out what is over `max_alerts`, and sends it once the group is small enough. */
+async function noteTruncation(taking: Taking, delivered: readonly SentAlert[]): Promise<void> {
+  const group = delivered[0]?.group;
+  if (group === undefined) return;
+  const known = group.isTruncated ? await taking.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
+  const touched = new Set(known.map(({ incident }) => incident));
+  for (const { id, truncatedGroups: groups = [] } of [...taking.open.values()]) {
+    if (touched.has(id) && !groups.includes(group.key)) await setTruncatedGroups(taking, id, [...groups, group.key]);
+    if (!group.isTruncated && groups.includes(group.key))
+      await setTruncatedGroups(
+        taking,
+        id,
+        groups.filter((key) => key !== group.key),
+      );
+  }
+}
+
+export async function setTruncatedGroups(
+  taking: Taking,
+  id: string,
+  truncatedGroups: readonly string[],
+): Promise<void> {
+  const before = taking.open.get(id);
+  if (before === undefined) return;
+  const incident = { ...before, truncatedGroups };
+  await store(taking, { incident, says: allClear(incident) }, before);
+}
+
+function allClear(incident: Incident): readonly Message[] {
+  const { id, alerts, truncatedGroups = [] } = incident;
+  if (alerts.firing > 0 || truncatedGroups.length > 0 || !isOngoing(incident)) return [];
+  return [notice("ok", [`No alert of ${id} fires any more.`], [commandButton("Resolve", `incident resolve ${id}`)])];
+}
+
+export const isAbout = (deps: Deps, incident: Incident, alert: FiredAlert): boolean =>
+  takesAlertsOf(incident, subjectOf(deps, alert));
 
 function subjectOf(deps: Deps, alert: FiredAlert): Subject {
   const { cluster: label, namespace, workload, name } = alert;
@@ -88,7 +132,7 @@ function subjectOf(deps: Deps, alert: FiredAlert): Subject {
   return { title, service: { cluster, namespace, name: workload } };
 }
 
-async function begin(taking: Taking, fresh: readonly SentAlert[]): Promise<void> {
+async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
@@ -98,7 +142,7 @@ async function begin(taking: Taking, fresh: readonly SentAlert[]): Promise<void>
     for (const id of incident.merged) homes.set((await tx.incidents.get(id)) ?? incident, incident.id);
   }
   const homeOf = (subject: Subject) => [...homes].find(([other]) => takesAlertsOf(other, subject))?.[1];
-  const joining = new Map<string, SentAlert[][]>();
+  const joining = new Map<string, BegunAlert[][]>();
   for (const group of Map.groupBy(
     fresh,
     ({ alert }) => `${alert.cluster}:${alert.namespace}/${alert.workload ?? alert.name}`,
@@ -148,7 +192,7 @@ async function opened(taking: Taking, subject: Subject & Partial<Rated>): Promis
   return id;
 }
 
-async function join(taking: Taking, id: string, sent: readonly SentAlert[]): Promise<void> {
+async function join(taking: Taking, id: string, sent: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
   const before = open.get(id);
   if (before === undefined) throw new Error(`${id} is not open`);
@@ -159,7 +203,16 @@ async function join(taking: Taking, id: string, sent: readonly SentAlert[]): Pro
     before.service !== null && isDeepStrictEqual(subjectOf(deps, alert).service, before.service);
   const worst = worstOf(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
   const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
-  await tx.incidents.putAlerts(sent.map(({ key }) => ({ key, incident: id, isFiring: true })));
+  await tx.incidents.putAlerts(
+    sent.map(({ key, alert, isDoubted, listedBy = "" }) => ({
+      key,
+      incident: id,
+      isFiring: true,
+      name: alert.name,
+      heardAt: isDoubted ? 0 : now,
+      listedBy,
+    })),
+  );
   const { all, firing } = before.alerts;
   const began: Happening = { kind: "alert", text: `${alertNames(alerts)} began to fire.` };
   const told = [...(all > 0 && firing === 0 ? [began] : []), ...happened];
@@ -168,7 +221,10 @@ async function join(taking: Taking, id: string, sent: readonly SentAlert[]): Pro
     {
       incident: {
         ...withSettingAlerts(before, incident, alerts.filter(isOwn)),
-        alerts: { all: all + sent.length, firing: firing + sent.length },
+        alerts: {
+          all: all + sent.filter(({ firedIn, isCounted }) => !isCounted || firedIn !== id).length,
+          firing: firing + sent.length,
+        },
         ...(firing === 0 ? { changedAt: now } : {}),
       },
       happened: [began, ...happened],
@@ -179,27 +235,19 @@ async function join(taking: Taking, id: string, sent: readonly SentAlert[]): Pro
 }
 
 /** Only a person ends the incident. */
-async function end(taking: Taking, id: string, alerts: readonly FiredAlert[]): Promise<void> {
+async function end(taking: Taking, id: string, alerts: readonly KnownAlert[]): Promise<void> {
   const before = await taking.tx.incidents.get(id);
   if (before === null) return;
   const firing = before.alerts.firing - alerts.length;
-  const isQuiet = firing === 0 && isOngoing(before);
   const { incident, happened = [], says = [] } = withoutAlerts(before, alerts);
+  const next = { ...incident, alerts: { ...before.alerts, firing } };
+  const clear = allClear(next);
   await store(
     taking,
     {
-      incident: {
-        ...incident,
-        alerts: { ...before.alerts, firing },
-        ...(isQuiet ? { changedAt: taking.deps.clock.now() } : {}),
-      },
+      incident: clear.length === 0 ? next : { ...next, changedAt: taking.deps.clock.now() },
       happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing.` }, ...happened],
-      says: [
-        ...says,
-        ...(isQuiet
-          ? [notice("ok", [`No alert of ${id} fires any more.`], [commandButton("Resolve", `incident resolve ${id}`)])]
-          : []),
-      ],
+      says: [...says, ...clear],
     },
     before,
   );

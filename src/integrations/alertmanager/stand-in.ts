@@ -1,5 +1,5 @@
 // An Alertmanager with a few made-up alerts of the sample shop. It judges matchers and keeps silences as the real one does.
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { type Json, listAt, mapAt, textAt } from "../../core/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
@@ -29,6 +29,8 @@ interface Sample {
   readonly minutes: number;
   readonly inhibitedBy: readonly string[];
   readonly rule?: string;
+  /** Of one that was posted. */
+  readonly startsAt?: string;
 }
 const alerts: readonly Sample[] = [
   {
@@ -52,6 +54,13 @@ const alerts: readonly Sample[] = [
 
 const equals = (name: string, value: string): Matcher => ({ name, value, isRegex: false, isEqual: true });
 
+interface State {
+  readonly silences: Map<string, Silence>;
+  /** By fingerprint. */
+  readonly posted: Map<string, Sample>;
+  readonly uptime: string;
+}
+
 export function standIn(): StandIn<{ readonly longestSilenceMs: number }> {
   const renewed: Silence = {
     ...{ id: "5a1e0c3d-4f0b-4a53-9d3c-2b8f1a6f7e10", matchers: [equals("alertname", "CertificateExpiry")] },
@@ -59,12 +68,13 @@ export function standIn(): StandIn<{ readonly longestSilenceMs: number }> {
     ...{ createdBy: "finn", comment: "is renewed tonight" },
   };
   const silences = new Map([[renewed.id, renewed]]);
-  return { settings: { longestSilenceMs: 1_440 * minuteMs }, answer: (call) => answer(call, silences) };
+  const state: State = { silences, posted: new Map(), uptime: new Date().toISOString() };
+  return { settings: { longestSilenceMs: 1_440 * minuteMs }, answer: (call) => answer(call, state) };
 }
 
 function answer(
   { method, path, query, headers, body, trouble }: StandInCall,
-  silences: Map<string, Silence>,
+  { silences, posted, uptime }: State,
 ): StandInAnswer {
   const id = /^\/api\/v2\/silence\/([^/]+)$/.exec(path)?.[1];
   if (id !== undefined && method === "DELETE") return expire(silences.get(id));
@@ -72,7 +82,9 @@ function answer(
   if (method === "POST" && headers["content-type"] !== "application/json")
     return { status: 415, body: { code: 415, message: "unsupported media type" } };
   if (path === "/api/v2/silences" && method === "POST") return add(body as Json, silences);
+  if (path === "/api/v2/status") return { status: 200, body: { uptime } };
   if (path !== "/api/v2/alerts") return { status: 404, body: "404 page not found" };
+  if (method === "POST") return post(body as Json, posted);
   const matchers: Matcher[] = [];
   for (const text of query.getAll("filter")) {
     const matcher = matcherIn(text);
@@ -80,7 +92,7 @@ function answer(
     matchers.push(matcher);
   }
   const active = [...silences.values()].filter((silence) => stateOf(silence) === "active");
-  const found = alertsIn(trouble).filter(({ labels }) => fitsAll(labels, matchers));
+  const found = [...alertsIn(trouble), ...posted.values()].filter(({ labels }) => fitsAll(labels, matchers));
   return { status: 200, body: found.map((alert) => alertJson(alert, active)) };
 }
 
@@ -93,6 +105,32 @@ function alertsIn(trouble: StandInCall["trouble"]): typeof alerts {
     return trouble.untilMs === null ? [{ ...one, minutes }] : [];
   });
 }
+
+/** As Prometheus sends them: one whose end has come is no longer listed. */
+function post(body: Json, posted: State["posted"]): StandInAnswer {
+  for (const one of listAt(body)) {
+    const labels = Object.fromEntries(
+      Object.keys(mapAt(one, "labels")).map((name) => [name, textAt(one, "labels", name)]),
+    );
+    const [summary, startsAt] = [textAt(one, "annotations", "summary"), textAt(one, "startsAt")];
+    if (Date.parse(textAt(one, "endsAt")) <= Date.now()) posted.delete(fingerprintOf(labels));
+    else
+      posted.set(fingerprintOf(labels), {
+        labels,
+        summary,
+        minutes: 0,
+        inhibitedBy: [],
+        ...(startsAt && { startsAt }),
+      });
+  }
+  return { status: 200 };
+}
+
+const fingerprintOf = (labels: Sample["labels"]): string =>
+  createHash("sha256")
+    .update(JSON.stringify(Object.entries(labels).sort()))
+    .digest("hex")
+    .slice(0, 16);
 
 function expire(silence: Silence | undefined): StandInAnswer {
   if (silence === undefined) return { status: 500, body: "silence not found" };
@@ -150,11 +188,19 @@ function isLike(given: string, pattern: string): boolean {
   return pattern.endsWith(".*") ? given.startsWith(pattern.slice(0, -2)) : given === pattern;
 }
 
-function alertJson({ labels, summary, minutes, inhibitedBy, rule = "" }: Sample, active: readonly Silence[]) {
+function alertJson(sample: Sample, active: readonly Silence[]) {
+  const { labels, summary, minutes, inhibitedBy, rule = "" } = sample;
   const silencedBy = active.filter(({ matchers }) => fitsAll(labels, matchers)).map(({ id }) => id);
   const state = silencedBy.length + inhibitedBy.length > 0 ? "suppressed" : "active";
-  const startsAt = new Date(Date.now() - minutes * minuteMs).toISOString();
+  const startsAt = sample.startsAt ?? new Date(Date.now() - minutes * minuteMs).toISOString();
   const annotations = { summary, runbook_url: `https://runbooks.acme.example/${labels.alertname}` };
   const generatorURL = `http://prometheus:9090/graph?${new URLSearchParams({ "g0.expr": rule })}`;
-  return { labels, annotations, generatorURL, startsAt, status: { state, silencedBy, inhibitedBy } };
+  return {
+    fingerprint: fingerprintOf(labels),
+    labels,
+    annotations,
+    generatorURL,
+    startsAt,
+    status: { state, silencedBy, inhibitedBy },
+  };
 }

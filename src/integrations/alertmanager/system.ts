@@ -1,4 +1,5 @@
 // Alertmanager as the bot knows it. Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
+
 import { type Json, listAt, mapAt, textAt } from "../../core/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -9,8 +10,11 @@ import { effects } from "./effects.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
 import { signals } from "./signals.ts";
 import { type Silence, silenceOf } from "./silence-data.ts";
+import { alertSource } from "./source.ts";
 
 export interface Alert {
+  /** A hash of its labels. */
+  readonly fingerprint: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   readonly since: number;
@@ -24,6 +28,8 @@ export interface Alertmanager {
   alerts(matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal>;
   /** Those in force and to come; what is over is kept for some days. */
   silences(which?: { readonly withExpired: boolean }): Promise<readonly Silence[] | Refusal>;
+  /** When its process started, in ms. */
+  startedAt(): Promise<number | Refusal>;
   /** A call that changes something. */
   send(ask: JsonAsk, deadlineMs: number): Promise<Sent>;
   readonly longestSilenceMs: number;
@@ -40,11 +46,12 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
   open: (api, { longestSilenceMs }) => ({
     alerts: (matchers) => alerts(api, matchers),
     silences: (which) => silences(api, which?.withExpired === true),
+    startedAt: () => startedAt(api),
     send: (ask, deadlineMs) => send(api, { ...ask, signal: AbortSignal.timeout(deadlineMs) }),
     longestSilenceMs,
   }),
   effects,
-  signals,
+  signals: (port) => ({ ...signals(port), source: alertSource(port) }),
   examine: async (port) => {
     const found = await port.alerts([{ name: "alertname", how: "=", value: "none" }]);
     return isRefusal(found) ? found : null;
@@ -69,6 +76,12 @@ async function alerts(api: JsonApi, matchers: readonly Matcher[]): Promise<reado
   return (answer.body as readonly Json[]).map(alertOf);
 }
 
+async function startedAt(api: JsonApi): Promise<number | Refusal> {
+  const status = await api.read("/api/v2/status");
+  if (isRefusal(status)) return status;
+  return Date.parse(textAt(status, "uptime")) || api.unreachable("its answer is not understood");
+}
+
 async function silences(api: JsonApi, withExpired: boolean): Promise<readonly Silence[] | Refusal> {
   const read = await api.read("/api/v2/silences");
   if (isRefusal(read)) return read;
@@ -89,6 +102,7 @@ function alertOf(one: Json): Alert {
   const isSilenced = listAt(one, "status", "silencedBy").length > 0;
   const isInhibited = listAt(one, "status", "inhibitedBy").length > 0;
   return {
+    fingerprint: textAt(one, "fingerprint"),
     labels: textsOf(mapAt(one, "labels")),
     annotations: textsOf(mapAt(one, "annotations")),
     since: Date.parse(textAt(one, "startsAt")),

@@ -18,6 +18,7 @@ import { doubtedMessages } from "./0014-doubted-messages.ts";
 import { runs } from "./0015-runs.ts";
 import { incidents } from "./0016-incidents.ts";
 import { checks } from "./0017-checks.ts";
+import { alertChecks } from "./0018-alert-checks.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -37,4 +38,5 @@ export const migrations: readonly Migration[] = [
   runs,
   incidents,
   checks,
+  alertChecks,
 ];

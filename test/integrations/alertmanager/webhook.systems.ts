@@ -1,6 +1,7 @@
 // Debian's Alertmanager fires the webhook, with the receiver that docs/incidents.md shows.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { alertStory, relaxedByAlerts } from "../../support/alert-story.ts";
 import { incidentTown, posted, webhookToken } from "../../support/incidents.ts";
 import { tell } from "../../support/talk.ts";
 import { ana } from "../../support/town.ts";
@@ -32,4 +33,17 @@ test("a real alert opens one incident, a second one joins it, and its end is hea
   await send({ ...alert, endsAt: new Date().toISOString() });
   await posted(town, room, /1 of 2 firing/);
   assert.match(await tell(town, ana, "incident show inc-2"), /There is no incident/);
+});
+
+test("the bot's alerts are checked against the real Alertmanager", async (t) => {
+  const real = await startAlertmanager(t);
+  const server = { url: real, allowPrivateNetwork: true };
+  const town = await incidentTown(t, { config: relaxedByAlerts(server) });
+  await alertStory(t, town, async (method, path, body) => {
+    const headers = { "content-type": "application/json" };
+    const answer = await fetch(real + path, { method, headers, body: body && JSON.stringify(body) });
+    const text = await answer.text();
+    assert.equal(answer.status, 200, text);
+    return text && JSON.parse(text);
+  });
 });

@@ -1,0 +1,14 @@
+// Alertmanager's own list of firing alerts, with the keys that its webhook gives them.
+import { firedAlert } from "../../core/alert.ts";
+import type { AlertSource } from "../../core/ports/signals.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Alertmanager } from "./system.ts";
+
+export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt">): AlertSource => ({
+  startedAt: () => port.startedAt(),
+  async firing(name) {
+    const found = await port.alerts(name === undefined ? [] : [{ name: "alertname", how: "=", value: name }]);
+    if (isRefusal(found)) return found;
+    return found.map((one) => ({ key: `${one.fingerprint}@${one.since}`, isFiring: true, alert: firedAlert(one) }));
+  },
+});

@@ -1,0 +1,68 @@
+// What the bot believes about alerts, with a fake Alertmanager to ask and without any.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { hasEnded } from "../../src/dispatch/incident-record/alert-sources.ts";
+import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
+import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";
+import { alertOn, incidentTown, lineOf, posted } from "../support/incidents.ts";
+import { serveStandIn } from "../support/stood-in.ts";
+import { cardOf, requestIn } from "../support/talk.ts";
+import { ana } from "../support/town.ts";
+import { written } from "../support/written.ts";
+
+test("alerts are checked against Alertmanager", async (t) => {
+  const { url, ca, answer } = await serveStandIn(t, await alertmanager.standIn(), "nothing");
+  const server = { url, allowPrivateNetwork: true, caFile: written(t, "ca.pem", ca) };
+  const town = await incidentTown(t, { config: relaxedByAlerts(server) });
+  const headers = { "content-type": "application/json" };
+  await alertStory(
+    t,
+    town,
+    async (method, path, body) => answer({ method, path, body, headers, query: new URLSearchParams() }).body,
+  );
+});
+
+test("Guarantee (incidents): An Alertmanager that has just restarted, or does not answer, ends no alert", () => {
+  const known = { key: "f1@5", incident: "inc-1", isFiring: true, name: "Slow", heardAt: 0, listedBy: "am 1000" };
+  const empty = (askedAt: number, startedAt: [string, number][]) =>
+    hasEnded(known, { askedAt, firing: new Map(), startedAt: new Map(startedAt), isComplete: true });
+  assert.equal(empty(2_000, [["am", 1_000]]), true);
+  assert.equal(empty(60_000, [["am", 50_000]]), false);
+  assert.equal(empty(350_000, [["am", 50_000]]), true);
+  assert.equal(empty(350_000, [["other", 1_000]]), false);
+});
+
+test("without an Alertmanager to ask", async (t) => {
+  const town = await incidentTown(t, { config: relaxedByAlerts() });
+  const down = alertOn("search", { alertname: "CheckoutDown" });
+  const room = "#inc-1-search";
+  const cardFor = async (replicas: number) => {
+    await town.slack.as(ana).command(room, "/ops", `scale search ${replicas}`);
+    const asked = await posted(town, room, new RegExp(`Scale search.* to ${replicas} replicas.*Its card is in`));
+    return lineOf(await cardOf(town, requestIn(lineOf(asked))));
+  };
+
+  await t.test(
+    "Guarantee (incidents): Without an Alertmanager to ask, an alert gives powers for an hour after its last delivery",
+    async () => {
+      await deliver(town, { alerts: [down] });
+      await posted(town, room, /P0/);
+      await town.slack.as(ana).join(room);
+      assert.match(await cardFor(4), /Relaxed by rule p0/);
+      town.clock.jump(3_600_000);
+      assert.match(await cardFor(5), /no delivery has confirmed it in the last hour/);
+      await deliver(town, { alerts: [down] });
+      assert.match(await cardFor(6), /Relaxed by rule p0/);
+    },
+  );
+
+  await t.test("a copy soon after the end is ignored, and a later one counts without powers", async () => {
+    await deliver(town, { alerts: [{ ...down, status: "resolved" }] });
+    await deliver(town, { alerts: [down] });
+    assert.match(await summaryOf(town, "inc-1"), /0 of 1 firing/);
+    town.clock.jump(120_000);
+    await deliver(town, { alerts: [down] });
+    assert.match(await summaryOf(town, "inc-1"), /1 of 1 firing/);
+    assert.match(await cardFor(7), /Rule p0 does not apply/);
+  });
+});

@@ -1,0 +1,124 @@
+// The bot's alerts stay true to an Alertmanager's: the same story for the fake and for the real program.
+import assert from "node:assert/strict";
+import type { TestContext } from "node:test";
+import { stringify } from "yaml";
+import { type incidentTown, lineOf, posted, webhookToken, withIncidents } from "./incidents.ts";
+import { longPause } from "./pause.ts";
+import { approve, cardOf, cardSays, requestIn, tell } from "./talk.ts";
+import { ana, ben, finn, writesOf } from "./town.ts";
+
+type Town = Awaited<ReturnType<typeof incidentTown>>;
+type Call = (method: string, path: string, body?: object) => Promise<unknown>;
+
+const relaxed = {
+  ...{ name: "p0", when: { actions: "change", severity: "P0" }, replaces: "two-people" },
+  approvals: { count: 1, from: "payments-leads" },
+};
+
+export const relaxedByAlerts = (alertmanager?: object) => (text: string) =>
+  withIncidents({}, [relaxed])(text) + (alertmanager ? stringify({ alertmanager: [alertmanager] }) : "");
+
+export async function deliver(town: Town, body: object): Promise<void> {
+  const headers = { authorization: `Bearer ${webhookToken}`, connection: "close" };
+  const answer = await fetch(town.webhookUrl(), { method: "POST", headers, body: JSON.stringify(body) });
+  assert.equal(await answer.text(), "ok\n");
+}
+
+export const summaryOf = async (town: Town, id: string) =>
+  (await tell(town, ana, `incident show ${id}`)).replaceAll(/\s+/g, " ");
+
+/** The story posts the deliveries itself, so that it can hold one back, as a silence does, or send one late. */
+export async function alertStory(t: TestContext, town: Town, call: Call): Promise<void> {
+  const startsAt = new Date(Date.now() - 60_000).toISOString();
+  const set = (labels: object, endsInMs: number) =>
+    call("POST", "/api/v2/alerts", [{ labels, startsAt, endsAt: new Date(Date.now() + endsInMs).toISOString() }]);
+  const fires = async (alertname: string, service: string) => {
+    const labels = { alertname, service, namespace: "shop" };
+    await set(labels, 3_600_000);
+    const listed = await call("GET", "/api/v2/alerts");
+    const { fingerprint } = listed.find((one) => one.labels.alertname === alertname && one.labels.service === service);
+    return { labels, fingerprint, startsAt, status: "firing" };
+  };
+  const ends = ({ labels }) => set(labels, -1_000);
+  const resolved = (alert: object) => ({ ...alert, status: "resolved" });
+  /** Lets the bot's periodic check fall due until the summary says so. */
+  const checked = async (id: string, says: RegExp) => {
+    for (let tries = 0; tries < 100 && !says.test(await summaryOf(town, id)); tries += 1) {
+      town.clock.jump(31_000);
+      await longPause();
+    }
+    assert.match(await summaryOf(town, id), says);
+  };
+  const queue = await fires("QueueGrows", "cart");
+
+  await t.test(
+    "Guarantee (incidents): An alert that fires again with the same start counts again, and a late copy does not",
+    async () => {
+      await deliver(town, { alerts: [queue] });
+      await ends(queue);
+      await deliver(town, { alerts: [resolved(queue)] });
+      await deliver(town, { alerts: [queue] });
+      assert.match(await summaryOf(town, "inc-1"), /0 of 1 firing/);
+      await deliver(town, { alerts: [await fires("QueueGrows", "cart")] });
+      assert.match(await summaryOf(town, "inc-1"), /1 of 1 firing/);
+      await deliver(town, { alerts: [resolved(queue)] });
+      assert.match(await summaryOf(town, "inc-1"), /1 of 1 firing/, "a late copy of its end");
+    },
+  );
+
+  await t.test(
+    "Guarantee (incidents): An alert that ends or returns under a silence does so in its incident, and another sender's alert stays",
+    async () => {
+      await deliver(town, {
+        alerts: [{ ...queue, fingerprint: "0ther", labels: { ...queue.labels, alertname: "Foreign" } }],
+      });
+      const endsAt = new Date(Date.now() + 3_600_000).toISOString();
+      const matchers = [{ name: "alertname", value: "QueueGrows", isRegex: false, isEqual: true }];
+      await call("POST", "/api/v2/silences", { matchers, startsAt, endsAt, createdBy: "ana", comment: "known" });
+      await ends(queue);
+      await checked("inc-1", /1 of 2 firing/);
+      await posted(town, "#inc-1-cart", /Lead:/);
+      await fires("QueueGrows", "cart");
+      await checked("inc-1", /2 of 2 firing/);
+    },
+  );
+
+  await t.test(
+    "Guarantee (incidents): A relaxed request does not run once Alertmanager has dropped the alert that relaxed it",
+    async () => {
+      const down = await fires("CheckoutDown", "search");
+      await deliver(town, { alerts: [down] });
+      const room = "#inc-2-search";
+      await posted(town, room, /P0/);
+      await town.slack.as(ana).join(room);
+      await town.slack.as(ana).command(room, "/ops", "scale search 4");
+      const card = await cardOf(town, requestIn(lineOf(await posted(town, room, /Scale search.*Its card is in/))));
+      assert.match(lineOf(card), /Relaxed by rule p0/);
+      assert.match(await tell(town, ana, "halt because of a test"), /r-/);
+      await posted(town, "#general", /done and verified/);
+      await approve(town, ben, card);
+      await cardSays(town, card, /is approved/);
+      await ends(down);
+      const unhalt = await cardOf(town, requestIn(await tell(town, ana, "unhalt because it is over")));
+      for (const user of [ben, finn]) await approve(town, user, unhalt);
+      assert.match(await cardSays(town, card, /waits to be approved/), /does not list it as firing|has stopped firing/);
+      assert.deepEqual(writesOf(town.cluster), []);
+    },
+  );
+
+  await t.test("Guarantee (incidents): A truncated delivery gives no all-clear", async () => {
+    const [sent, leftOut] = [await fires("Slow", "mail"), await fires("Slower", "mail")];
+    const group = { groupKey: '{}:{service="mail"}', truncatedAlerts: 1 };
+    await deliver(town, { ...group, alerts: [sent] });
+    await deliver(town, { ...group, alerts: [resolved(sent)] });
+    await posted(town, "#inc-3-mail", /1 of the 1 delivered/);
+    await ends(sent);
+    await deliver(town, { ...group, alerts: [resolved(sent)] });
+    await checked("inc-3", /0 of the 1 delivered firing; Alertmanager left more out/);
+    await posted(town, "#inc-3-mail", /0 of the 1 delivered/);
+    assert.doesNotMatch(town.slack.messages("#inc-3-mail").map(lineOf).join(), /fires any more/);
+    await ends(leftOut);
+    await checked("inc-3", /0 of 1 firing/);
+    await posted(town, "#inc-3-mail", /No alert of inc-3 fires any more/);
+  });
+}
