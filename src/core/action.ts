@@ -64,6 +64,8 @@ export interface Asking {
   readonly reason?: string | null;
   /** When a plan is made again right before it is carried out: what was approved. */
   readonly approved?: readonly Change[];
+  /** With it, of an extension: the whole length that was approved. */
+  readonly approvedLengthMs?: number | undefined;
   /** The plan only shows what a later step would do: what is so today may not be so then. */
   readonly isAhead?: true;
   /** Of the channel, also once it has ended. Absent in a channel that it has moved out of. */

@@ -27,6 +27,7 @@ export const refusalCodes = {
   // Verbs
   "no-history": "There is no earlier revision to roll back to.",
   "no-such-revision": "There is no such revision.",
+  "already-done": "The goal of a waiting request was reached after it was requested.",
   "already-so": "There is nothing to change.",
   paused: "The rollout is paused.",
   "owner-reverts": "Argo CD or Flux would revert the change within seconds.",

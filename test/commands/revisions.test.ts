@@ -1,10 +1,11 @@
 // A rollback keeps its revision when it is planned again, and names a revision that failed or was rolled back.
+import { extend } from "../../src/commands/access/extend.ts";
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { revisionSecret } from "../../demo/cluster/seed/helm.ts";
+import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { rolloutDefinition, seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { whySyncedSince, withBadRevision } from "../../src/commands/gitops/parts/argo-revisions.ts";
 import { releaseIn } from "../../src/core/helm.ts";
@@ -17,7 +18,7 @@ import { asking, refTo, said } from "./make.ts";
 const directory = mkdtempSync(join(tmpdir(), "helm-"));
 writeFileSync(join(directory, "helm"), "");
 const checks = { denies: () => null, risksOf: () => [], memory: async () => null };
-const bench = await openBench({ checks }, [rolloutDefinition], directory);
+const bench = await openBench({ checks }, [rolloutDefinition, ...helmSample()], directory);
 after(async () => {
   await bench.close();
   rmSync(directory, { recursive: true });
@@ -45,7 +46,7 @@ test("Guarantee (delivery): A Helm rollback keeps its revision, and one that fai
   assert.deepEqual(badIn(asked), []);
   store(2, "superseded", "two");
   store(3, "deployed", "one", "Rollback to 1");
-  assert.match(said(await bench.plan(command, undefined, asked.changes)), /^already-so.*back at revision 1/);
+  assert.match(said(await bench.plan(command, undefined, asked.changes)), /^already-done.*back at revision 1/);
   assert.deepEqual(badIn(await planned(command)), ["high Revision 2 was rolled back."]);
   store(3, "superseded", "one", "Rollback to 1");
   store(4, "failed", "four");
@@ -73,7 +74,7 @@ for (const where of [
     const asked = await planned(command);
     assert.deepEqual(badIn(asked), []);
     roll(where, good);
-    assert.match(said(await bench.plan(command, undefined, asked.changes)), /^already-so/);
+    assert.match(said(await bench.plan(command, undefined, asked.changes)), /^already-done/);
     assert.match(badIn(await planned(command)).join(), /^high Revision \d+ was rolled back\.$/);
     roll(where, `${good}-next`);
     assert.deepEqual(badIn(await planned(command)), [], "going forward again marks nothing");
@@ -86,6 +87,7 @@ test("the revision of a Rollout that was replaced before its promotion is a high
   assert.deepEqual(badIn(await planned("undo recommender")), []);
   roll(where, `${imageOf(where)}-fixed`);
   assert.deepEqual(badIn(await planned("undo recommender")), ["high Revision 2 was never fully promoted."]);
+  assert.match(await bench.read("history recommender"), /2 \(bad\)/);
 });
 
 test("a sync to a commit that was rolled back is a high risk, and one that happened since is not made again", () => {
@@ -101,7 +103,7 @@ test("a sync to a commit that was rolled back is a high risk, and one that happe
   for (const to of [bad, "bbbbbbb", undefined])
     assert.deepEqual(risks(to, good, bad, good), ["high Revision bbbbbbb was rolled back."]);
   assert.deepEqual(risks(good, good, bad, good, bad), []);
-  assert.equal(whySyncedSince(app(good, bad, good), good, { ...asking, approved: [] })?.code, "already-so");
+  assert.equal(whySyncedSince(app(good, bad, good), good, { ...asking, approved: [] })?.code, "already-done");
   assert.equal(whySyncedSince(app(good, bad), good, { ...asking, approved: [] }), null);
 });
 
@@ -109,4 +111,15 @@ test("Guarantee (approvals): What becomes known against a revision voids no vote
   const plan = { verb: "rollback", schema: 1, changes: [], goals: [], risks: [], followUp: null };
   const risks = [{ kind: "bad-revision", level: "high", says: "Revision 2 failed.", object: "" }];
   assert.equal(planDigest({ ...plan, risks }, "key", new Map()), planDigest(plan, "key", new Map()));
+});
+
+test("an extension that is planned again keeps the end that was asked for", () => {
+  const [hour, beneficiary] = [3_600_000, { name: "Ana" }];
+  const again = (lengthMs: number) => {
+    const grant = { id: "r-4k7m2qx", lengthMs, beneficiary, where: "shop", role: "team", membership: { target: "github", role: "team", member: { id: "1" } } };
+    const facts = { grant, role: { name: "team", maxForMs: 8 * hour }, asked: { verb: "grant", args: {} }, objects: [], rules: [] };
+    return extend.decide(facts, { for: hour }, { ...asking, approvedLengthMs: 2 * hour });
+  };
+  assert.equal(again(1.5 * hour).access.lengthMs, 2 * hour);
+  assert.equal(again(2 * hour).code, "already-done");
 });

@@ -72,6 +72,13 @@ describe("proposals", () => {
     assert.equal(refusalOf(await withdraw(agent(ana), id)), "request-over");
   });
 
+  test("an agent is pointed to a person's request for the same change, and can't withdraw it", async () => {
+    const id = requestIn(await tell(town, eve, scale(8)));
+    assert.match(textOf(await propose(agent(finn), scale(8))), new RegExp(`already asked for this: ${id}`));
+    assert.equal(refusalOf(await withdraw(agent(finn), id)), "no-such-request");
+    await tell(town, eve, `cancel ${id}`);
+  });
+
   test("a key is one agent's own, and holds its manifest too", async () => {
     const apply = (value: string) => propose(agent(ben), "apply", { manifest: flags(value), idempotency_key: "k1" });
     const id = idOf(await apply("yes"));

@@ -73,8 +73,11 @@ export const extend = defineChange({
     }
     return { grant, role, asked: request.invocation, objects, rules };
   },
-  decide: ({ grant, role, asked, objects, rules }, args): Draft | Refusal => {
-    const total = grant.lengthMs + args.for;
+  decide: ({ grant, role, asked, objects, rules }, args, { approvedLengthMs }): Draft | Refusal => {
+    // A new plan keeps the end that was asked for, so two requests for one more hour don't add two.
+    const total = approvedLengthMs ?? grant.lengthMs + args.for;
+    if (approvedLengthMs !== undefined && total <= grant.lengthMs)
+      return refuse("already-done", `${grant.id} already lasts ${durationText(grant.lengthMs)}.`, "See it: `/ops grants`");
     if (args.for <= 0) return refuse("too-short", "0s adds no time.", `Example: \`/ops extend ${grant.id} for 30m\``);
     if (total > role.maxForMs) return tooLong(grant, role);
     if (grant.credential === "token" && args.for < leastTokenMs) return tooShort(grant, args.for);
@@ -85,7 +88,7 @@ export const extend = defineChange({
     };
     const { membership } = grant;
     return draft({
-      title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${durationText(args.for)} to ${durationText(total)}`,
+      title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${durationText(total - grant.lengthMs)} to ${durationText(total)}`,
       changes:
         membership === undefined
           ? objects.map((live) => longer(live, total))

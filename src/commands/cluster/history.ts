@@ -1,5 +1,6 @@
 // `history`: the revisions that a rollback can go to.
 
+import { oneRollout } from "../rollouts/parts/read.ts";
 import { defineRead } from "../../core/action.ts";
 import { fullName, type ObjectRef } from "../../core/kube.ts";
 import { message, type Part } from "../../core/message.ts";
@@ -20,7 +21,7 @@ export const history = defineRead({
   shows: [],
   summary: "List revisions to roll back to",
   examples: ["history checkout", "history shop/sts/cart"],
-  params: { target: target({ kinds: workloads, scope: "object", summary: "the workload" }) },
+  params: { target: target({ kinds: workloads, otherwise: oneRollout.kinds, scope: "object", summary: "the workload or Rollout" }) },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args): Promise<{ ref: ObjectRef; revisions: readonly Revision[] } | Refusal> => {
     const live = await readLive(ports.clusters, args.target);

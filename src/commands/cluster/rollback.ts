@@ -82,7 +82,7 @@ export const rollback = defineChange({
     const current = revisions.at(-1);
     if (sameMeaning(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
       return refuse(
-        "already-so",
+        asked === undefined ? "already-so" : "already-done",
         `${name} already runs revision ${args.to ?? wanted.revision}${(args.to ?? wanted.revision) === wanted.revision ? "" : `, as revision ${wanted.revision}`}.`,
         `To choose another one: \`/ops history ${name}\``,
       );

@@ -43,7 +43,7 @@ export const helmRollback = defineChange({
     const hasMoved = asked !== undefined && asked.from.uid !== found.newest.uid;
     if (hasMoved && found.newest.status === "deployed" && found.current.fingerprint === next.fingerprint)
       return refuse(
-        "already-so",
+        "already-done",
         `${found.title} is back at revision ${to.revision} already, as revision ${found.newest.revision}.`,
         `Its revisions: \`/ops helm history ${found.words}\``,
       );

@@ -16,9 +16,9 @@ import { isMadeIn, isRepeatable, reachesGoalOf } from "../request/same-change.ts
 import { transition } from "../request/transition.ts";
 import { type Acting, actAs, type Executing, planAgain } from "./executing.ts";
 
-/** Access and later stages are recorded under their own request, so no other one can stand for it. */
+/** Grants and later stages are recorded under their own request, so no other one can stand for it. */
 const canBeDoneByAnother = (request: Request): boolean =>
-  request.plan.access === undefined && request.plan.followUp === null && !isRepeatable(request);
+  request.plan.access?.kind !== "grant" && request.plan.followUp === null && !isRepeatable(request);
 
 /**
  * `again` is its plan as of now. Answers the ended request, or null where the goal is not known to be reached. Refuses with
@@ -36,7 +36,7 @@ export async function endIfAlreadyDone(
   if (other !== undefined && other.state !== "done" && other.state !== "verifying") return null;
   const isReached =
     other === undefined
-      ? isRefusal(again) && again.code === "already-so" && (await isSoNow(acting, request))
+      ? await isReachedOutside(acting, request, again)
       : leavesNothingToDo(request, again) || (await areObjectsSo(acting, request));
   if (!isReached) return null;
   const by = other === undefined ? null : await idToShow(deps, other, request);
@@ -64,11 +64,12 @@ function leavesNothingToDo({ plan }: Request, again: Plan | Refusal): boolean {
   const objects = objectChanges(plan.changes);
   // A step of a Rollout leaves no field to read once it has passed.
   if (again.code === "plan-drifted") return objects.some(({ statusFields }) => statusFields !== undefined);
-  return again.code === "already-so" || (objects.length === 0 && /^no-such-(target|freeze)$/.test(again.code));
+  return again.code.startsWith("already-") || (objects.length === 0 && /^no-such-(target|freeze)$/.test(again.code));
 }
 
-/** Helm's verbs say `already-so` only of equal manifests and values. */
-async function isSoNow(acting: Acting, request: Request): Promise<boolean> {
+/** `already-so` alone is not enough, except from Helm's verbs, which say it only of equal manifests and values. */
+async function isReachedOutside(acting: Acting, request: Request, again: Plan | Refusal): Promise<boolean> {
+  if (!isRefusal(again) || again.code !== "already-so") return isRefusal(again) && again.code === "already-done";
   return releaseIn(request.plan.changes) !== undefined || areObjectsSo(acting, request);
 }
 

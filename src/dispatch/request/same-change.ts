@@ -13,12 +13,8 @@ import { fieldDifferences } from "../../kubernetes/diff.ts";
 /** Whether both would make the same change, with the same terms. */
 export function isSameChange(one: Request, other: Request): boolean {
   if (!isComparable(one) || !isComparable(other) || termsOf(one) !== termsOf(other)) return false;
-  if (contentOf(one) === contentOf(other)) return true;
-  // New objects, settings and effects often hold the requester's name or reason, so there the command counts.
-  const isOfLiveObjects = one.plan.changes.some(
-    (change) => change.kind === "release" || (change.kind === "object" && change.operation !== "create"),
-  );
-  return !isOfLiveObjects && commandOf(one) === commandOf(other);
+  // Changes can hold the requester's name or reason, so the same command with the same title counts too.
+  return contentOf(one) === contentOf(other) || commandOf(one) === commandOf(other);
 }
 
 /**
@@ -82,11 +78,13 @@ function termsOf(request: Request): string {
 
 function commandOf(request: Request): string {
   const { invocation, plan } = request;
-  return withoutStamps(canonicalJson([invocation.verb, invocation.args, plan.title]), request);
+  const objects = objectChanges(plan.changes).map(({ object, before }) => [object.uid, mapAt(before, "status")]);
+  return withoutStamps(canonicalJson([invocation.verb, invocation.args, plan.title, objects]), request);
 }
 
 function contentOf(request: Request): string {
-  return withoutStamps(canonicalJson(request.plan.changes.map(contentOfChange)), request);
+  const content = canonicalJson(request.plan.changes.map(contentOfChange));
+  return withoutStamps(content, request).replaceAll(`countersign:${request.requester.userId}`, "*");
 }
 
 function contentOfChange(change: PlannedChange): Json {

@@ -6,7 +6,7 @@ import { fullName } from "../../../core/kube.ts";
 import type { Draft } from "../../../core/plan.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { appTitle, shortRevision } from "../../../kubernetes/gitops/app.ts";
+import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { badRevisionRisks } from "../../parts/bad-revision.ts";
 import type { App } from "./app-change.ts";
 import { syncedRevisions } from "./argo-sync.ts";
@@ -19,8 +19,10 @@ export function whySyncedSince({ object, ref }: App, to: string | undefined, ask
   const [revision, isSettled] = [textAt(last, "revision"), object.operation === undefined];
   if (asking.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
     return null;
+  // It would leave that revision again, unless this request suspends it.
+  if (syncsByItself(object)) return null;
   const says = `${appTitle(object)} was synced to ${shortRevision(revision)} after this was requested.`;
-  return refuse("already-so", says, `Its state: \`/ops apps ${fullName(ref)}\``);
+  return refuse("already-done", says, `Its state: \`/ops apps ${fullName(ref)}\``);
 }
 
 export function withBadRevision(
