@@ -1,5 +1,5 @@
 // A rollback keeps its revision when it is planned again, and names a revision that failed or was rolled back.
-import { extend } from "../../src/commands/access/extend.ts";
+
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { rolloutDefinition, seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
+import { extend } from "../../src/commands/access/extend.ts";
 import { whySyncedSince, withBadRevision } from "../../src/commands/gitops/parts/argo-revisions.ts";
 import { releaseIn } from "../../src/core/helm.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -116,8 +117,21 @@ test("Guarantee (approvals): What becomes known against a revision voids no vote
 test("an extension that is planned again keeps the end that was asked for", () => {
   const [hour, beneficiary] = [3_600_000, { name: "Ana" }];
   const again = (lengthMs: number) => {
-    const grant = { id: "r-4k7m2qx", lengthMs, beneficiary, where: "shop", role: "team", membership: { target: "github", role: "team", member: { id: "1" } } };
-    const facts = { grant, role: { name: "team", maxForMs: 8 * hour }, asked: { verb: "grant", args: {} }, objects: [], rules: [] };
+    const grant = {
+      id: "r-4k7m2qx",
+      lengthMs,
+      beneficiary,
+      where: "shop",
+      role: "team",
+      membership: { target: "github", role: "team", member: { id: "1" } },
+    };
+    const facts = {
+      grant,
+      role: { name: "team", maxForMs: 8 * hour },
+      asked: { verb: "grant", args: {} },
+      objects: [],
+      rules: [],
+    };
     return extend.decide(facts, { for: hour }, { ...asking, approvedLengthMs: 2 * hour });
   };
   assert.equal(again(1.5 * hour).access.lengthMs, 2 * hour);

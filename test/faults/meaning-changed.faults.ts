@@ -88,7 +88,7 @@ const changesOfMeaning: readonly Case[] = [
     what: "somebody else has already done it",
     command: scaleTo5,
     mutate: ({ cluster }, name) => void cluster.objects.edit(shop(name), { spec: { replicas: 5 } }),
-    ends: /Nothing was changed: .*already has 5 replicas/,
+    ends: /was already done \(r-/,
   },
   {
     what: "the rollout was paused before a restart",

@@ -169,6 +169,7 @@ describe("proposals", () => {
     assert.notEqual(typed, id);
     assert.equal(refusalOf(await withdraw(agent(ben), typed)), "no-such-request");
     await withdraw(agent(ben), id);
+    await tell(town, ben, `cancel ${typed}`);
   });
 
   test("Guarantee (agents): One person's agents have a limit of waiting proposals, and of new cards in an hour.", async () => {

@@ -1,7 +1,8 @@
 // Two requests for one change: the second points to the first or ends as already done, and never becomes its opposite.
-import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
 import { declared, incidentTown, lineOf, posted, withIncidents } from "../support/incidents.ts";
 import { nextCard, plant, released, shop, writesFor } from "../support/story.ts";
 import { approve, ask, cardOf, cardSays, idOf, requestIn, saysOf, tell } from "../support/talk.ts";
@@ -141,13 +142,16 @@ test("one request for one change", async (t) => {
     },
   );
 
-  await t.test("Guarantee (approvals): A request is not already done while the result of the other one is unknown", async () => {
-    await withRevisions("unsure", 1);
-    const command = `set image shop/unsure *=${[...DEMO_BROKEN_IMAGES][0]}`;
-    const card = await ask(town, ana, command);
-    const other = requestIn(await tell(town, finn, command));
-    await posted(town, "#general", new RegExp(`is written and being checked \\(${other}\\)`));
-    await approveByTwo(card);
-    assert.match(await cardSays(town, card, /on hold/), new RegExp(`Waiting for the result of ${other}`));
-  });
+  await t.test(
+    "Guarantee (approvals): A request is not already done while the result of the other one is unknown",
+    async () => {
+      await withRevisions("unsure", 1);
+      const command = `set image shop/unsure *=${[...DEMO_BROKEN_IMAGES][0]}`;
+      const card = await ask(town, ana, command);
+      const other = requestIn(await tell(town, finn, command));
+      await posted(town, "#general", new RegExp(`is written and being checked \\(${other}\\)`));
+      await approveByTwo(card);
+      assert.match(await cardSays(town, card, /on hold/), new RegExp(`Waiting for the result of ${other}`));
+    },
+  );
 });

@@ -77,7 +77,11 @@ export const extend = defineChange({
     // A new plan keeps the end that was asked for, so two requests for one more hour don't add two.
     const total = approvedLengthMs ?? grant.lengthMs + args.for;
     if (approvedLengthMs !== undefined && total <= grant.lengthMs)
-      return refuse("already-done", `${grant.id} already lasts ${durationText(grant.lengthMs)}.`, "See it: `/ops grants`");
+      return refuse(
+        "already-done",
+        `${grant.id} already lasts ${durationText(grant.lengthMs)}.`,
+        "See it: `/ops grants`",
+      );
     if (args.for <= 0) return refuse("too-short", "0s adds no time.", `Example: \`/ops extend ${grant.id} for 30m\``);
     if (total > role.maxForMs) return tooLong(grant, role);
     if (grant.credential === "token" && args.for < leastTokenMs) return tooShort(grant, args.for);

@@ -1,6 +1,5 @@
 // `history`: the revisions that a rollback can go to.
 
-import { oneRollout } from "../rollouts/parts/read.ts";
 import { defineRead } from "../../core/action.ts";
 import { fullName, type ObjectRef } from "../../core/kube.ts";
 import { message, type Part } from "../../core/message.ts";
@@ -11,6 +10,7 @@ import { shortImage } from "../../kubernetes/images.ts";
 import { badRevisionRisks } from "../parts/bad-revision.ts";
 import { readLive } from "../parts/live.ts";
 import { riskParts } from "../render/request.ts";
+import { oneRollout } from "../rollouts/parts/read.ts";
 import { listMarkedRevisions } from "./parts/bad-revisions.ts";
 import { clock } from "./parts/events.ts";
 import { workloads } from "./parts/workloads.ts";
@@ -21,7 +21,14 @@ export const history = defineRead({
   shows: [],
   summary: "List revisions to roll back to",
   examples: ["history checkout", "history shop/sts/cart"],
-  params: { target: target({ kinds: workloads, otherwise: oneRollout.kinds, scope: "object", summary: "the workload or Rollout" }) },
+  params: {
+    target: target({
+      kinds: workloads,
+      otherwise: oneRollout.kinds,
+      scope: "object",
+      summary: "the workload or Rollout",
+    }),
+  },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args): Promise<{ ref: ObjectRef; revisions: readonly Revision[] } | Refusal> => {
     const live = await readLive(ports.clusters, args.target);

@@ -98,7 +98,11 @@ export async function planAgain(acting: Acting, request: Request): Promise<Plan 
   return prepare(deps, acting.portsFor(requester, action), {
     action,
     args: invoked.args,
-    asking: { ...askingOf(request, requester), approved: request.plan.changes, approvedLengthMs: request.plan.access?.lengthMs },
+    asking: {
+      ...askingOf(request, requester),
+      approved: request.plan.changes,
+      approvedLengthMs: request.plan.access?.lengthMs,
+    },
     digestKey: request.digestKey,
   });
 }
