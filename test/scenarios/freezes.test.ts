@@ -121,17 +121,15 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
   }
 });
 
-test("unfreezing needs a second person, is drift-proof, and wrong words change nothing", async (t) => {
+test("unfreezing needs a second person, is asked for once, and wrong words change nothing", async (t) => {
   const { town } = await arrive(t, ["one"]);
   await done(town, "freeze production because 1");
   const name = /fz-[0-9a-z]{4}/.exec(await tell(town, ana, "freezes"))?.[0] ?? "";
   const card = await cardOf(town, requestIn(await tell(town, ana, `unfreeze ${name} because it was nothing`)));
-  const twice = await cardOf(town, requestIn(await tell(town, eve, `unfreeze ${name} because me too`)));
+  assert.match(await tell(town, eve, `unfreeze ${name} because me too`), /already asked for this/);
   assert.match(await tell(town, ana, "restart shop/one"), /frozen by eve/, "still frozen while it waits");
   await approve(town, finn, card);
   await cardSays(town, card, /is done and verified/);
-  await approve(town, finn, twice);
-  await cardSays(town, twice, /failed/);
   requestIn(await tell(town, ana, "restart shop/one"));
   for (const [words, says] of [
     ["freeze prodction", /no environment or cluster is named “prodction”.*\/ops freeze production$/s],
