@@ -15,6 +15,7 @@ const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   "freeze-over": "ends",
   "grant-warn": "people",
   "follow-up": "people",
+  duplicates: "people",
   "look-over": "people",
   expire: "people",
   remind: "people",
@@ -30,6 +31,7 @@ const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   run: "people",
   schedule: "people",
   incident: "people",
+  "check-alerts": "people",
   prune: "people",
 };
 

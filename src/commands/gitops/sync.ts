@@ -20,6 +20,7 @@ import {
   readApp,
   readLength,
 } from "./parts/app-change.ts";
+import { whySyncedSince, withBadRevision } from "./parts/argo-revisions.ts";
 import { argoDraft } from "./parts/argo-sync.ts";
 import { readWindows } from "./parts/windows.ts";
 
@@ -44,17 +45,18 @@ export const sync = defineChange({
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
   },
-  needs: ["clusters", "clock"],
-  async observe({ clusters, clock }, { target }) {
+  needs: ["clusters", "clock", "pastChanges"],
+  async observe({ clusters, clock, pastChanges }, { target }) {
     const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
     // The time of this look, since the plan is made again right before the write.
     const when = { now: clock.now(), how: "readToWrite" } as const;
-    return { app, windows: isArgo(app.object) ? await readWindows(cluster, app, when) : null };
+    const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
+ return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };
   },
   decide: ({ app, windows }, args, asking) => {
-    if (windows !== null) return argoDraft({ ...app, windows }, args, asking);
+    if (windows !== null) return whySyncedSince(app, args.to, asking) ?? withBadRevision(argoDraft({ ...app, windows }, args, asking), app, args.to);
     const name = fullName(app.ref);
     if (args.to !== undefined || args.for !== undefined)
       return refuse(

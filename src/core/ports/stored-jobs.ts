@@ -7,6 +7,7 @@ export type JobKind =
   | "remind"
   | "recover"
   | "follow-up"
+  | "duplicates"
   | "look-over"
   | "digest"
   | "grant-warn"
@@ -25,6 +26,7 @@ export type JobKind =
   | "run"
   | "schedule"
   | "incident"
+  | "check-alerts"
   | "prune";
 
 export interface Job {
