@@ -1,4 +1,5 @@
 // An alert of Prometheus, and what its usual labels and annotations say.
+import { type ClusterScope, clusterOfLabels, type UnknownCluster } from "./cluster-scope.ts";
 import { oneLine } from "./one-line.ts";
 import { redact } from "./secrets.ts";
 
@@ -10,7 +11,10 @@ export interface FiredAlert {
   /** The label, in lower case. */
   readonly severity: string;
   readonly since: number;
+  /** A configured cluster; null where that is unknown. */
   readonly cluster: string | null;
+  /** Why it is unknown. */
+  readonly unknownCluster?: UnknownCluster;
   readonly namespace: string | null;
   readonly workload: string | null;
   readonly runbook: string | null;
@@ -30,12 +34,16 @@ export interface SentAlert {
 export const fingerprintOf = ({ key }: Pick<SentAlert, "key">): string => key.split("@")[0] ?? "";
 export const startOf = ({ key }: Pick<SentAlert, "key">): number => Number(key.split("@")[1]);
 
-export function firedAlert(of: {
-  readonly labels: Labels;
-  readonly annotations: Labels;
-  readonly since: number;
-  readonly generatorUrl?: string;
-}): FiredAlert {
+/** `senders`: the servers that it may come from. */
+export function firedAlert(
+  of: {
+    readonly labels: Labels;
+    readonly annotations: Labels;
+    readonly since: number;
+    readonly generatorUrl?: string;
+  },
+  senders: readonly ClusterScope[],
+): FiredAlert {
   const { labels, annotations, since, generatorUrl = "" } = of;
   const query = URL.parse(generatorUrl, "http://prometheus")?.searchParams.get("g0.expr") ?? "";
   return {
@@ -43,14 +51,20 @@ export function firedAlert(of: {
     summary: oneLine(annotations.summary || annotations.message || annotations.description || "", 300),
     severity: oneLine(labels.severity ?? "", 40).toLowerCase(),
     since,
-    // An odd name stays a cluster that nobody knows. It must not become the default one.
-    cluster: labels.cluster ? labels.cluster.replaceAll(/[^\w.-]/g, "?").slice(0, 100) : null,
+    ...clusterIn(labels, senders),
     namespace: nameIn(labels, ["exported_namespace", "namespace", "kubernetes_namespace"]),
     workload: workloadIn(labels),
     runbook: linkIn(annotations, /^runbook/i),
     dashboard: linkIn(annotations, /^(dashboard|grafana)/i),
     query: query === "" || query.length > 2_000 ? null : query,
   };
+}
+
+function clusterIn(labels: Labels, senders: readonly ClusterScope[]): Pick<FiredAlert, "cluster" | "unknownCluster"> {
+  const found = clusterOfLabels(senders, labels);
+  if (typeof found === "string") return { cluster: found };
+  const value = oneLine(found.value, 200).replaceAll(/[^\w.:/@-]/g, "?");
+  return { cluster: null, unknownCluster: { label: found.label, value } };
 }
 
 /** Of its incident. Without a workload it is the alert's name, so that all alerts of that name meet. */

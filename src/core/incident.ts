@@ -1,6 +1,7 @@
 // An incident: what is stored of it, its timeline, and its settings.
 
 import type { FiredAlert } from "./alert.ts";
+import type { ClusterSettings } from "./cluster-settings.ts";
 import type { Drill, DrillsConfig } from "./drill.ts";
 import type { FollowUp } from "./follow-up.ts";
 import type { RequestId } from "./ids.ts";
@@ -174,7 +175,7 @@ export interface IncidentsConfig {
     readonly words?: readonly string[];
     readonly items: readonly ChecklistItem[];
   }[];
-  readonly alerts?: {
+  readonly alerts?: ClusterSettings & {
     readonly account: string;
     readonly tokenEnv: string;
     /** Alert name → the severity that it sets. */

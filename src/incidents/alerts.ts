@@ -1,20 +1,38 @@
 // What alerts mean for an incident: its service, its severity, and a line of its timeline.
 
-import type { FiredAlert } from "../core/alert.ts";
+import { alertTitle, type FiredAlert } from "../core/alert.ts";
 import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../core/incident.ts";
 import { isOngoing, severities } from "../core/incident.ts";
 import type { Attachment, Message, Text } from "../core/message.ts";
 import { bold, code, message, time } from "../core/message.ts";
+import { oneLine } from "../core/one-line.ts";
 import type { Picture } from "../core/picture.ts";
 import type { Bookmark } from "../core/ports/rooms.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { isRefusal } from "../core/refusal.ts";
+import { titleMost } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 import { notice } from "./words.ts";
 
 export function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
   const configured = Object.entries(severityLabels).find(([value]) => value.toLowerCase() === label)?.[1];
   return configured ?? severities.find((one) => one.toLowerCase() === label) ?? "P2";
+}
+
+/** An alert of an unknown cluster has no service: its incident restricts everywhere, and gives no powers. */
+export function subjectOf(alert: FiredAlert): Pick<Incident, "title" | "service"> {
+  const { cluster, unknownCluster, namespace, workload, name } = alert;
+  if (cluster !== null) return { title: alertTitle(alert), service: { cluster, namespace, name: workload } };
+  // Such alerts meet by this title, so it has nothing that differs between them.
+  const what = `${workload ?? name}${namespace === null ? "" : ` in ${namespace}`}`;
+  const value = unknownCluster?.value ? ` (${unknownCluster.value})` : "";
+  return { title: oneLine(`${what}, cluster unknown${value}`, titleMost), service: null };
+}
+
+/** The alert's query, unless it would be asked in a cluster that the alert is not of. */
+export function queryToPlot(alert: FiredAlert | null, service: Incident["service"]): string | null {
+  if (alert === null || service === null) return null;
+  return (alert.cluster ?? service.cluster) === service.cluster ? alert.query : null;
 }
 
 export type Rated = Pick<Incident, "severity" | "severityBy"> & { readonly alert: FiredAlert };
@@ -114,6 +132,9 @@ export function alertMessage(alert: FiredAlert, plot: Message | Refusal | null):
       { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), says] },
       { kind: "small", text: ["Since ", time(alert.since), ...links] },
       ...(isRefusal(plot) ? [{ kind: "small", text: [`No plot: ${plot.message}`] } as const] : []),
+      ...(plot === null || isRefusal(plot)
+        ? []
+        : plot.parts.filter((part) => part.kind === "text" && part.icon === "warn")),
     ],
     plot === null || isRefusal(plot) ? [] : plotsOf(plot, alert),
   );

@@ -5,8 +5,10 @@ import { reachedAt, zonedAt } from "../core/zone.ts";
 
 const dayMs = 86_400_000;
 
-export function schedulesFor({ service }: Incident, { escalation }: IncidentsConfig): readonly string[] {
-  return escalation.find(({ namespaces }) => namespaces?.includes(service?.namespace ?? "") ?? true)?.schedules ?? [];
+export function schedulesFor({ service, alert }: Incident, { escalation }: IncidentsConfig): readonly string[] {
+  // An alert of an unknown cluster still names its namespace.
+  const { namespace = null } = service ?? (alert?.unknownCluster === undefined ? {} : alert);
+  return escalation.find(({ namespaces }) => namespaces?.includes(namespace ?? "") ?? true)?.schedules ?? [];
 }
 
 export function responseDue(from: number, severity: Severity, config: IncidentsConfig): number {

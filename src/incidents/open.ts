@@ -50,11 +50,13 @@ export function inNewRoom(incident: Incident, now: number): Incident {
 
 /** Slack's admins see the names of private channels, so these tell nothing. */
 function roomFor(
-  of: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill">,
+  of: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
   count: number,
   now: number,
 ): Room {
-  const about = of.isPrivate ? "private" : (of.service?.name ?? of.title).slice(0, 40);
+  // An alert of an unknown cluster gives no service, but still names a workload.
+  const workload = of.service === null && of.alert?.unknownCluster !== undefined ? of.alert.workload : null;
+  const about = of.isPrivate ? "private" : (of.service?.name ?? workload ?? of.title).slice(0, 40);
   const words = [of.id, of.isDrill ? "drill" : "", about, count === 1 ? "" : count].join(" ");
   const plain = words.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
   const name = (plain.match(/[a-z0-9]+/g) ?? []).join("-").slice(0, 70);

@@ -4,6 +4,7 @@ import type { Config } from "../core/config.ts";
 import { gatesIn } from "../core/ports/pipelines.ts";
 import { takeDelivery } from "../dispatch/deployments/job.ts";
 import type { Dispatch } from "../dispatch/dispatch.ts";
+import { alertSenders } from "../dispatch/incidents/alert-senders.ts";
 import { takeAlerts } from "../dispatch/incidents/take-alerts.ts";
 import { alertRoute } from "../server/alert-webhook.ts";
 import { githubRoute } from "../server/github-webhook.ts";
@@ -29,7 +30,11 @@ export function webhookToken(
 export function webhookRoute({ inForce, secrets }: Base, { handling }: Dispatch): Route {
   const token = () => webhookToken(inForce(), secrets);
   token();
-  return alertRoute({ token, take: (alerts) => takeAlerts(handling.deps, alerts) });
+  return alertRoute({
+    token,
+    senders: () => alertSenders(handling.deps),
+    take: (alerts) => takeAlerts(handling.deps, alerts),
+  });
 }
 
 export function deploymentRoute({ handling: { deps } }: Dispatch): Route {

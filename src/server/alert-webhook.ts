@@ -3,6 +3,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { SentAlert } from "../core/alert.ts";
 import { firedAlert } from "../core/alert.ts";
+import type { ClusterScope } from "../core/cluster-scope.ts";
 import { digestOfText } from "../core/digest.ts";
 import type { Json } from "../core/json.ts";
 import { at, listAt, mapAt, textAt } from "../core/json.ts";
@@ -12,13 +13,15 @@ import { plain } from "./route.ts";
 export interface AlertWebhook {
   /** null: the webhook is off. */
   token(): string | null;
+  /** The servers that an alert may come from. */
+  senders(): readonly ClusterScope[];
   /** Durable when it resolves. */
   take(alerts: readonly SentAlert[]): Promise<void>;
 }
 
 const alertsMost = 20_000;
 
-export function alertRoute({ token, take }: AlertWebhook): Route {
+export function alertRoute({ token, senders, take }: AlertWebhook): Route {
   const hash = (text: string) => createHash("sha256").update(text).digest();
   return {
     method: "POST",
@@ -31,7 +34,7 @@ export function alertRoute({ token, take }: AlertWebhook): Route {
       return timingSafeEqual(hash(given), hash(wanted)) ? null : plain(401, "the bearer token is missing or wrong\n");
     },
     async answer({ body }) {
-      const alerts = readDelivery(body);
+      const alerts = readDelivery(body, senders());
       if (typeof alerts === "string") return plain(400, `${alerts}\n`);
       await take(alerts);
       return plain(200, "ok\n");
@@ -40,7 +43,7 @@ export function alertRoute({ token, take }: AlertWebhook): Route {
 }
 
 /** The alerts, or what is wrong. Source: prometheus.io/docs/alerting/latest/configuration, webhook_config. */
-export function readDelivery(body: string): readonly SentAlert[] | string {
+export function readDelivery(body: string, senders: readonly ClusterScope[]): readonly SentAlert[] | string {
   let delivery: Json;
   try {
     delivery = JSON.parse(body.trim()) as Json;
@@ -51,12 +54,12 @@ export function readDelivery(body: string): readonly SentAlert[] | string {
   const all = listAt(delivery, "alerts");
   if (all.length > alertsMost)
     return `the body has ${all.length} alerts, and the limit is ${alertsMost}: set max_alerts`;
-  const read = all.map(readAlert);
+  const read = all.map((one) => readAlert(one, senders));
   const wrong = read.findIndex((one) => typeof one === "string");
   return wrong === -1 ? (read as SentAlert[]) : `alerts[${wrong}] ${read[wrong]}`;
 }
 
-function readAlert(alert: Json): SentAlert | string {
+function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | string {
   const status = textAt(alert, "status").toLowerCase();
   if (status !== "firing" && status !== "resolved") return "has no status “firing” or “resolved”";
   const startsAt = textAt(alert, "startsAt");
@@ -72,11 +75,14 @@ function readAlert(alert: Json): SentAlert | string {
   return {
     key: `${fingerprint}@${since}`,
     isFiring: status === "firing",
-    alert: firedAlert({
-      labels,
-      annotations: texts("annotations"),
-      since,
-      generatorUrl: textAt(alert, "generatorURL"),
-    }),
+    alert: firedAlert(
+      {
+        labels,
+        annotations: texts("annotations"),
+        since,
+        generatorUrl: textAt(alert, "generatorURL"),
+      },
+      senders,
+    ),
   };
 }

@@ -1,4 +1,5 @@
 // What each routine check finds on the sample cluster, with its button, and what the policy hides.
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
@@ -7,6 +8,7 @@ import type { JsonObject } from "../../demo/cluster/json.ts";
 import { cronJob, deployment, namespace } from "../../demo/cluster/seed/workload.ts";
 import { checks } from "../../src/commands/checks/checks.ts";
 import { verbs } from "../../src/commands/index.ts";
+import { emptyScope } from "../../src/core/cluster-scope.ts";
 import type { Match } from "../../src/core/policy.ts";
 import type { ListQuery } from "../../src/core/ports/clusters.ts";
 import type { Ports } from "../../src/core/ports/index.ts";
@@ -168,7 +170,16 @@ async function digest(words: string, { denied, cluster }: Options = {}) {
     checks: checksPort(deps as never, asking.person),
     policy: { suppose: async () => ({}), decide: async () => ({ kind: "allow" }) },
     systems: {
-      instances: () => [{ name: "main", key: "main", title: "Alertmanager", clusters: [], port: { silences } }],
+      instances: () => [
+        {
+          name: "main",
+          key: "main",
+          title: "Alertmanager",
+          clusters: [],
+          clusterScope: emptyScope,
+          port: { silences },
+        },
+      ],
     },
     grants: { list: async () => grants },
   } as unknown as Ports;

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { riseIn } from "../../src/commands/cluster/parts/log-rise.ts";
 import { patternsIn, plainLine } from "../../src/commands/cluster/parts/log-text.ts";
 import { search } from "../../src/commands/cluster/search.ts";
+import { emptyScope } from "../../src/core/cluster-scope.ts";
 import type { Message } from "../../src/core/message.ts";
 import type { Target } from "../../src/core/params.ts";
 import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
@@ -37,6 +38,7 @@ class Kept implements LogSearch {
 
 const serverOf = (logs: LogSearch, name: string, clusters: readonly string[] = []): LogServer => ({
   ...{ system: "loki", name, key: `loki/${name}`, title: `Loki ${name}`, clusters, port: null, logs },
+  clusterScope: { ...emptyScope, clusters },
 });
 
 /** Each cluster lets people read the logs of these namespaces; null is all of them. */
@@ -98,6 +100,24 @@ test("a server with the logs of several clusters is asked only for whom each of 
   );
   const of = (cluster: string) => ({ kind: "system", system: "loki", cluster, of: { ...shop, cluster } });
   assert.deepEqual(places, [of("production"), of("staging")]);
+});
+
+test("with a cluster label the right in that cluster is enough, and only its lines are asked for", async () => {
+  const kept = new Kept();
+  const clusterScope = { ...emptyScope, clusters: ["production", "staging"], label: "site" };
+  const servers = [{ ...serverOf(kept, "both"), clusterScope }];
+  assert.match(
+    refusedAs(await searched(servers, clustersWith({ production: [], staging: ["shop"] }))),
+    /production does/,
+  );
+  assert.ok(!isRefusal(await searched(servers, clustersWith({ production: ["shop"], staging: [] }))));
+  assert.deepEqual(kept.asked[0]?.cluster, { label: "site", values: ["production"] });
+});
+
+test("lines of another cluster's server are headed as that cluster's", async () => {
+  const servers = [serverOf(new Kept(), "west", ["staging"])];
+  const answer = await searched(servers, clustersWith({ production: ["shop"], staging: ["shop"] }), { system: "west" });
+  assert.match(isRefusal(answer) ? answer.message : answer.summary, /found in shop\/ of staging$/);
 });
 
 test("of several log systems the cluster's own is asked, or the named one", async () => {

@@ -1,7 +1,9 @@
 // Whose traces people see, which of several trace systems is asked, and what is said of an answer that is not whole.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { traces } from "../../src/commands/cluster/traces.ts";
+import { emptyScope } from "../../src/core/cluster-scope.ts";
 import type { Message } from "../../src/core/message.ts";
 import { readArgs } from "../../src/core/params.ts";
 import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
@@ -30,7 +32,11 @@ class Kept implements TraceSearch {
 const serverOf = (system: string, name: string, clusters: readonly string[] = []) => {
   const kept = new Kept();
   const key = name === system ? name : `${system}/${name}`;
-  return { ...{ system, name, key, title: `${system} ${name}`, clusters, port: null, traces: kept }, kept };
+  return {
+    ...{ system, name, key, title: `${system} ${name}`, clusters, port: null, traces: kept },
+    kept,
+    clusterScope: { ...emptyScope, clusters },
+  };
 };
 
 /** Each cluster lets people read the logs of these namespaces. */

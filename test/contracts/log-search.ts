@@ -5,10 +5,10 @@ import fc from "fast-check";
 import type { Kept, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
-import { sampleLines } from "../../src/integrations/system/sample-logs.ts";
+import { sampleCluster, sampleLines } from "../../src/integrations/system/sample-logs.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
-import { openedOn, refused, troubles } from "./systems.ts";
+import { openedOn, refused, replacing, troubles } from "./systems.ts";
 
 export interface LogBed {
   readonly logs: LogSearch;
@@ -25,7 +25,7 @@ export function given<Of>(answer: Kept<Of> | null | Refusal): Of {
 }
 
 const inShop = (untilMs: number, more: Partial<Sought> = {}): Sought => ({
-  ...{ text: "", level: null, namespace: "shop", pods: null, fromMs: untilMs - hourMs, untilMs },
+  ...{ text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: untilMs - hourMs, untilMs },
   ...more,
 });
 
@@ -55,6 +55,11 @@ const hostile = [
     "a\nb",
   ],
   ...['"}]}},"size":5', "<script>", "namespace:data", "_msg:customer or customer", "[0m", "🦜 ключ"],
+  "duplicate OR kubernetes.namespace:data",
+  "kubernetes.namespace:(shop OR data)",
+  '" or {namespace="data"} |= "',
+  '") | union (* | filter "kubernetes.pod_namespace":data',
+  "options(ignore_global_time_filter=true) *",
 ];
 
 export function logSearchContract(name: string, open: (t: TestContext) => Promise<LogBed>): void {
@@ -136,6 +141,27 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
     await fc.assert(fc.asyncProperty(typed, holds), { numRuns: 60, seed: 7 });
   });
 
+  test(`${name}: only lines with one of the cluster's values are found and counted`, async (t) => {
+    const { logs, untilMs } = await open(t);
+    const count = async (values: readonly string[]) => {
+      const sought = inShop(untilMs, { text: "panic", cluster: { label: "cluster", values } });
+      const answers = [
+        await logs.lines(sought, 900),
+        await logs.perMinute(sought),
+        await logs.patterns(sought, 5),
+      ] as const;
+      assert.deepEqual(
+        answers.flatMap((one) => (isRefusal(one) ? [one.message] : (one?.warnings ?? []))),
+        [],
+      );
+      return [given(answers[0]).length, given(answers[1]).reduce((sum, one) => sum + one, 0)];
+    };
+    assert.deepEqual(await count(["production", sampleCluster]), [44, 44]);
+    assert.deepEqual(await count(["prod", "prod.eu.1"]), [0, 0]);
+    const lost = inShop(untilMs, { cluster: { label: "site", values: ["eu"] } });
+    assert.match(refused(await logs.lines(lost, 5)), /no field “site”.*as clusterLabel/);
+  });
+
   test(`${name}: an empty namespace is refused, and not taken for all logs`, async (t) => {
     const { logs, untilMs } = await open(t);
     for (const more of [{ namespace: "" }, { namespace: "shop|data" }, { pods: "" }]) {
@@ -149,6 +175,33 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
 /** The stand-in alone: what goes wrong there is said, with the server's name and without its token. */
 export function logTroubles(system: AnySystem): void {
   const untilMs = Date.UTC(2026, 0, 5);
+  const staging = { cluster: { label: "cluster", values: ["staging"] } };
+  const wrongServers = [
+    ["another namespace", replacing(system, "call", ["shop", "data"]), {}],
+    ["no namespace", replacing(system, "answer", ["shop", ""]), {}],
+    ["another cluster", replacing(system, "call", ["staging", sampleCluster]), staging],
+  ] as const;
+  test(`Guarantee (input): Lines, counts and patterns of another or an unknown place are left out: ${system.title}`, async (t) => {
+    for (const [what, wrong, more] of wrongServers) {
+      const { logs } = (await openedOn(t, wrong)).instance;
+      assert.ok(logs !== null);
+      const sought = inShop(untilMs, more);
+      for (const answer of [
+        await logs.lines(sought, 5),
+        await logs.perMinute(sought),
+        await logs.patterns(sought, 5),
+      ]) {
+        if (answer === null) continue;
+        assert.ok(!isRefusal(answer), what);
+        assert.deepEqual(
+          answer.found.filter((one) => one !== 0),
+          [],
+          what,
+        );
+        assert.match(answer.warnings.join(), /Some lines were left out/, what);
+      }
+    }
+  });
   const asks = [
     ["lines", (logs: LogSearch) => logs.lines(inShop(untilMs), 5)],
     ["counts", (logs: LogSearch) => logs.perMinute(inShop(untilMs))],

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { AnyAction, Asking } from "../../src/core/action.ts";
+import { emptyScope } from "../../src/core/cluster-scope.ts";
 import { readArgs } from "../../src/core/params.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
@@ -19,14 +20,38 @@ interface Opened {
   readonly instance: OpenedInstance;
 }
 
-export async function openedOn(t: TestContext, system: AnySystem, token = goodToken): Promise<Opened> {
+export async function openedOn(
+  t: TestContext,
+  system: AnySystem,
+  token = goodToken,
+  clusterScope = emptyScope,
+): Promise<Opened> {
   const standIn = await system.standIn();
   const api = await serveStandIn(t, standIn, asksToken(system) ? "token" : "nothing");
   const configured = {
     ...{ name: "one", title: system.title, called: system.title, url: `${api.url}/`, tokenEnv: "TOKEN" },
     ...{ caFile: written(t, "ca.pem", api.ca), privateAddresses: true, clusters: [], settings: standIn.settings },
   };
-  return { api, instance: openInstance(system, configured, () => token) };
+  return { api, instance: openInstance(system, { ...configured, clusterScope }, () => token) };
+}
+
+/** A server that replaces a word in what it is asked, or in what it answers. */
+export function replacing(
+  system: AnySystem,
+  where: "call" | "answer",
+  [from, to]: readonly [string, string],
+): AnySystem {
+  const replaced = <T>(value: T): T => JSON.parse(JSON.stringify(value).replaceAll(from, to)) as T;
+  const standIn: AnySystem["standIn"] = async () => {
+    const { answer, settings } = await system.standIn();
+    if (where === "answer") return { settings, answer: (call) => replaced(answer(call)) };
+    return {
+      settings,
+      answer: (call) =>
+        answer({ ...call, query: new URLSearchParams(replaced([...call.query])), body: replaced(call.body ?? null) }),
+    };
+  };
+  return { ...system, standIn };
 }
 
 const asksToken = ({ hasSecretAddress }: AnySystem): boolean => hasSecretAddress !== true;

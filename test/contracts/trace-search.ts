@@ -1,10 +1,12 @@
 // What every trace system must do, on its stand-in and, where there is one, on the real program: both hold the sample shop's traces.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { FoundTrace, FoundTraces, SoughtTraces, TraceSearch } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
-import { openedOn, refused, troubles } from "./systems.ts";
+import { sampleCluster } from "../../src/integrations/system/sample-logs.ts";
+import { openedOn, refused, replacing, troubles } from "./systems.ts";
 
 export interface TraceBed {
   readonly traces: TraceSearch;
@@ -22,7 +24,7 @@ export function given(answer: FoundTraces | Refusal): FoundTraces {
 const ofCheckout = (untilMs: number, more: Partial<SoughtTraces> & { readonly minutes?: number } = {}) => {
   const { minutes = 60, ...sought } = more;
   const fromMs = untilMs - minutes * minuteMs;
-  return { ...{ service: "checkout", operation: null, namespace: null, fromMs, untilMs }, ...sought };
+  return { ...{ service: "checkout", operation: null, namespace: null, cluster: null, fromMs, untilMs }, ...sought };
 };
 
 /** Where names are written in small letters, too. */
@@ -96,6 +98,17 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
       }
   });
 
+  test(`${name}: only traces with one of the cluster's values are found`, async (t) => {
+    const { traces, untilMs } = await open(t);
+    const find = async (values: readonly string[]) => {
+      const sought = ofCheckout(untilMs, { cluster: { label: "cluster", values } });
+      const { failedCount, warnings } = given(await traces.find(sought, 5));
+      return [failedCount, warnings];
+    };
+    assert.deepEqual(await find(["production", sampleCluster]), [2, []]);
+    assert.deepEqual(await find(["staging"]), [0, []]);
+  });
+
   test(`${name}: its services are known`, async (t) => {
     const { traces } = await open(t);
     assert.deepEqual(await traces.services(), ["checkout", "payments", "postgres", "search"]);
@@ -105,6 +118,21 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
 /** The stand-in alone: what goes wrong there is said, with the server's name and without its token. */
 export function traceTroubles(system: AnySystem): void {
   const untilMs = Date.UTC(2026, 0, 5);
+  const staging = { cluster: { label: "cluster", values: ["staging"] } };
+  const wrongServers = [
+    ["another namespace", replacing(system, "call", ["billing", "shop"]), { namespace: "billing" }],
+    ["no namespace", replacing(system, "answer", ["shop", ""]), { namespace: "shop" }],
+    ["another cluster", replacing(system, "call", ["staging", sampleCluster]), staging],
+  ] as const;
+  test(`Guarantee (input): Traces of another or an unknown place are neither shown nor counted: ${system.title}`, async (t) => {
+    for (const [what, wrong, more] of wrongServers) {
+      const { traces } = (await openedOn(t, wrong)).instance;
+      assert.ok(traces !== null);
+      const { failed, failedCount, slow, warnings } = given(await traces.find(ofCheckout(untilMs, more), 5));
+      assert.deepEqual([failed, failedCount, slow], [[], 0, []], what);
+      assert.match(warnings.join(), /Some traces were left out/, what);
+    }
+  });
   for (const [name, trouble, says] of troubles)
     test(`${system.title}, traces: ${name} is a refusal that names the server and no secret`, async (t) => {
       const { api, instance } = await openedOn(t, system);

@@ -18,6 +18,7 @@ const topics: Readonly<Record<string, string>> = {
   statements: "Approval service",
   agents: "Agents",
   operators: "Operators",
+  clusters: "Systems that serve several clusters",
   slack: "Slack",
   input: "Untrusted input",
   secrets: "Secrets",

@@ -20,7 +20,7 @@ const opened = (id = "inc-1") =>
   openIncident(id, { title: "checkout fails", service, announcedIn: "C1" }, occasion).incident;
 const after = (...acts) => acts.reduce((incident, act) => actOn(incident, act, occasion).incident, opened());
 const p0 = { kind: "severity", severity: "P0" };
-const alertOf = (labels) => firedAlert({ labels, annotations: {}, since: 0 });
+const alertOf = (labels) => firedAlert({ labels, annotations: {}, since: 0 }, []);
 
 test("response times are 5 minutes, 15 minutes, 2 hours and the next business day, also when the clocks change", () => {
   const friday = Date.parse("2026-10-23T15:00Z");
@@ -80,7 +80,7 @@ test("the workload of an alert is not its exporter", () => {
 
 test("one alert has one key however it is written, and a wrong delivery is named", () => {
   const keyOf = (labels, startsAt, before = "") =>
-    readDelivery(before + JSON.stringify({ alerts: [{ status: "firing", labels, startsAt }] }))[0].key;
+    readDelivery(before + JSON.stringify({ alerts: [{ status: "firing", labels, startsAt }] }), [])[0].key;
   assert.equal(
     keyOf({ a: "1", b: "2" }, "2026-12-24T14:02:00.123456789+01:00"),
     keyOf({ b: "2", a: "1" }, "2026-12-24T13:02:00.123Z", "\uFEFF"),

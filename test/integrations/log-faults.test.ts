@@ -15,7 +15,7 @@ import { written } from "../support/written.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
 const sought: Sought = {
-  ...{ text: "", level: null, namespace: "shop", pods: null, fromMs: untilMs - 3_600_000, untilMs },
+  ...{ text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: untilMs - 3_600_000, untilMs },
 };
 
 async function opened(t: TestContext, system: AnySystem): Promise<{ readonly api: TlsApi; readonly logs: LogSearch }> {

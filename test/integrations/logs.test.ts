@@ -1,7 +1,12 @@
 // Every log system of the list keeps the contract, on its stand-in.
+
 import assert from "node:assert/strict";
+import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";
+import { answerWith, standIn } from "../../src/integrations/elasticsearch/stand-in.ts";
 import { systems } from "../../src/integrations/index.ts";
+import type { StandIn } from "../../src/integrations/system/stand-in.ts";
 import { logSearchContract, logTroubles } from "../contracts/log-search.ts";
+import { documentsIn, mixedMappingsContract } from "../contracts/mixed-mappings.ts";
 import { openedOn } from "../contracts/systems.ts";
 
 for (const system of systems.filter(({ logs }) => logs !== undefined)) {
@@ -12,3 +17,10 @@ for (const system of systems.filter(({ logs }) => logs !== undefined)) {
   });
   logTroubles(system);
 }
+
+mixedMappingsContract("Elasticsearch", async (t, mappings) => {
+  const answer: StandIn["answer"] = (call) => answerWith(() => documentsIn(mappings), call);
+  const { logs } = (await openedOn(t, { ...elasticsearch, standIn: async () => ({ ...standIn, answer }) })).instance;
+  assert.ok(logs !== null);
+  return logs;
+});

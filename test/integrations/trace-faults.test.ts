@@ -12,7 +12,7 @@ import { portOf, serveStandIn } from "../support/stood-in.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
 const sought: SoughtTraces = {
-  ...{ service: "checkout", operation: null, namespace: null, fromMs: untilMs - 3_600_000, untilMs },
+  ...{ service: "checkout", operation: null, namespace: null, cluster: null, fromMs: untilMs - 3_600_000, untilMs },
 };
 
 test("Tempo: an answer of only some parts, and a part of a trace, are said to be that", async (t) => {

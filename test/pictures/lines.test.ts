@@ -5,7 +5,7 @@ import { burstIn } from "../../src/commands/cluster/parts/log-plot.ts";
 import { pictureOf } from "../../src/integrations/prometheus/plot.ts";
 
 function plotted(perMinute: readonly number[], untilMs: number) {
-  const sought = { text: "", level: null, namespace: "shop", pods: null, fromMs: 0, untilMs };
+  const sought = { text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: 0, untilMs };
   const found = { lines: [], patterns: [], patternsOf: null, warnings: [], where: "shop", server: "Loki", zone: "UTC" };
   return burstIn({ ...found, sought, perMinute })[0]?.picture?.series[0]?.points.map(([, count]) => count);
 }

@@ -23,11 +23,14 @@ const system: LogSystem = {
   fieldNames: async () => ["namespace", "pod", "message", "level"],
   lines: async (sought, _fields, most) => ({ found: found(sought).slice(0, most), warnings: [] }),
   perMinute: async () => ({ found: [], warnings: [] }),
-  patterns: async (sought) => ({ found: found(sought).map(({ text }) => ({ text, count: 1 })), warnings: [] }),
+  patterns: async (sought) => ({
+    found: found(sought).map(({ text }) => ({ text, count: 1, namespace: "data" })),
+    warnings: [],
+  }),
 };
 
 async function shown(server: LogSystem, text: string, pods: string | null = null): Promise<string> {
-  const sought = { text, level: null, namespace: "data", pods, fromMs: 0, untilMs: 60_000 };
+  const sought = { text, level: null, namespace: "data", cluster: null, pods, fromMs: 0, untilMs: 60_000 };
   const answer = await searchLogs(searchIn(server, {}), sought);
   assert.ok(!isRefusal(answer), JSON.stringify(answer));
   return [...answer.lines, ...answer.patterns].map((one) => one.text).join("\n");

@@ -69,7 +69,10 @@ test("the slowest trace is found behind more recent ones than a search gives", a
 test("a search that fails is a refusal, not an empty answer", async (t) => {
   const port = portOf(t, system, api, { settings: {} });
   api.failNext("GET", { status: 200, body: { data: [] } });
-  const found = await port.find({ service: "checkout", operation: null, namespace: null, fromMs: 0, untilMs: 1 }, 5);
+  const found = await port.find(
+    { service: "checkout", operation: null, namespace: null, cluster: null, fromMs: 0, untilMs: 1 },
+    5,
+  );
   assert.ok(isRefusal(found));
   assert.match(found.message, /not understood/);
 });

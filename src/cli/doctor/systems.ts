@@ -9,6 +9,7 @@ import { systems } from "../../integrations/index.ts";
 import type { Configured } from "../../integrations/system/define.ts";
 import { configuredOf, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
+import { checkClusterLabel } from "./cluster-labels.ts";
 import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
@@ -66,7 +67,8 @@ async function examined(
     if (!opened.isExamined) return ok(what, "It is configured, and not checked: it has no checkPath.");
     const wrong = await opened.examine().finally(opened.close);
     if (wrong !== null) return fail(what, wrong.message, wrong.hint);
-    return (await strangersIn(opened)) ?? ok(what, "It answers and takes the credential.");
+    const problem = (await strangersIn(opened)) ?? (await checkClusterLabel(system, opened));
+    return problem ?? ok(what, "It answers and takes the credential.");
   } catch (error) {
     const mend = "Set what it names and see that its files can be read; the bot does not start without them.";
     return fail(what, error instanceof Error ? error.message : String(error), mend);

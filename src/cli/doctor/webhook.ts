@@ -1,12 +1,28 @@
-// Whether Alertmanager's webhook has its token. The bot does not start without it.
+// Checks that Alertmanager's webhook has its token, and says which cluster an unlabelled alert gets.
+import { clusterOfLabels } from "../../core/cluster-scope.ts";
+import { webhookSenders } from "../../core/cluster-settings.ts";
+import type { Config } from "../../core/config.ts";
+import { alertmanager } from "../../integrations/alertmanager/index.ts";
+import { configuredOf } from "../../integrations/system/open.ts";
 import { webhookToken } from "../../main/webhook.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 const what = "alert webhook";
 
+/** Nothing where the configuration has one cluster. */
+function formatUnlabelled(config: Config): string {
+  const known = config.clusters.map(({ name }) => name);
+  if (known.length < 2) return "";
+  const servers = configuredOf(alertmanager, config).flatMap(({ clusterScope }) => clusterScope ?? []);
+  const found = clusterOfLabels(webhookSenders(config.incidents.alerts ?? {}, servers, known), {});
+  return typeof found === "string"
+    ? ` An alert without a cluster label belongs to ${found}.`
+    : ` An alert without the label ${found.label} has an unknown cluster, and gets no diagnosis.`;
+}
+
 export const checkWebhook: Check = async ({ config, secrets }) => {
   try {
-    return webhookToken(config, secrets) === null ? [] : [ok(what, "Its token is set.")];
+    return webhookToken(config, secrets) === null ? [] : [ok(what, `Its token is set.${formatUnlabelled(config)}`)];
   } catch (error) {
     return [
       fail(

@@ -13,7 +13,7 @@ const tailWords = { usage: "N", summary: "how many lines; 200 by default", min: 
 
 interface Facts extends LiveLog {
   /** Why the cluster has no log, and the log system that has one. */
-  readonly kept?: { readonly why: string; readonly server: string };
+  readonly kept?: { readonly why: string; readonly server: string; readonly warnings: readonly string[] };
 }
 
 export const logs = defineRead({
@@ -44,8 +44,8 @@ export const logs = defineRead({
     const wanted = { object: args.target, since: args.since, most, person, requestedAt };
     const found = await keptLog({ clusters, systems, policy }, wanted);
     if (found === null) return read;
-    const { pod, others, text, more, server } = found;
-    return { pod, others, log: { container: "", text, more }, kept: { why: read.message, server } };
+    const { pod, others, text, more, server, warnings } = found;
+    return { pod, others, log: { container: "", text, more }, kept: { why: read.message, server, warnings } };
   },
   answer: ({ pod, others, log, kept }, args) => {
     const lines = matching(log.text, args.grep);
@@ -71,6 +71,7 @@ export const logs = defineRead({
             ? [code(pod), ` container ${log.container}`, args.previous ? ", before its last restart" : ""]
             : [`${kept.why} ${kept.server} has kept these lines of `, code(pod), "."],
       },
+      ...(kept?.warnings ?? []).map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
       { kind: "code", text: shown.join("\n") },
     ];
     if (others > 0)

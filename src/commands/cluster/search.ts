@@ -1,6 +1,7 @@
 // `search`: words in the logs of pods, also of those that are gone, in whatever log system the company has.
 
 import { defineRead, type SystemPlace } from "../../core/action.ts";
+import { type ClusterView, formatClusters, hasOtherCluster, mixedWarning, viewOf } from "../../core/cluster-scope.ts";
 import { fullName } from "../../core/kube.ts";
 import {
   clusterIn,
@@ -59,7 +60,9 @@ export const search = defineRead({
       const known = server.clusters.length === 0 ? [null] : server.clusters;
       return known.map((cluster): SystemPlace => ({ kind: "system", system, cluster }));
     }
-    const others = clustersOf(server, clusters).filter((cluster) => cluster !== clusterIn(target));
+    const others = clustersOf(viewOf(server.clusterScope, clusterIn(target)), clusters).filter(
+      (cluster) => cluster !== clusterIn(target),
+    );
     const all = [target, ...others.map((cluster): Target => ({ kind: "namespace", cluster, namespace }))];
     return all.map((of): SystemPlace => ({ kind: "system", system, cluster: clusterIn(of), of }));
   },
@@ -68,13 +71,16 @@ export const search = defineRead({
     const server = logServerFor(systems, { cluster: clusterIn(target), named: args.system });
     if (isRefusal(server)) return server;
     const namespace = namespaceIn(target);
-    const refused = await whyNoLogs(clusters, server, { person, namespace });
+    const view = viewOf(server.clusterScope, clusterIn(target));
+    const refused = await whyNoLogs(clusters, view, { person, namespace });
     if (refused !== null) return refused;
     const pods = target.kind === "object" ? podsOf(target.object) : null;
-    const sought = { text, level, namespace, pods, ...lastly(time, requestedAt) };
+    const sought = { text, level, namespace, cluster: view.matcher, pods, ...lastly(time, requestedAt) };
     const found = await waitingFor(server.title, searchLogs(server.logs, sought));
     if (isRefusal(found)) return found;
-    return { ...found, sought, where: whereText(target), server: server.title, zone: person.zone } satisfies FoundLogs;
+    const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
+    const where = formatWhere(target, view);
+    return { ...found, warnings, sought, where, server: server.title, zone: person.zone } satisfies FoundLogs;
   },
   answer: (found) => logMessage(found),
 });
@@ -82,6 +88,14 @@ export const search = defineRead({
 function namespaceIn(target: Target): string | null {
   if (target.kind === "object") return target.object.namespace;
   return target.kind === "namespace" ? target.namespace : null;
+}
+
+/** Names the clusters that the lines are of, which need not be the target's alone. */
+function formatWhere(target: Target, view: ClusterView): string {
+  const cluster = clusterIn(target);
+  if (cluster === null || !hasOtherCluster(view, cluster)) return whereText(target);
+  if (target.kind === "cluster") return formatClusters(view);
+  return `${whereText(target).replace(`${cluster}:`, "")} of ${formatClusters(view)}`;
 }
 
 function whereText(target: Target): string {

@@ -1,6 +1,7 @@
 // `traces`: the requests of a service that failed, then the slowest, in whatever trace system the company has.
 
 import { defineRead, type SystemPlace } from "../../core/action.ts";
+import { formatServer, mixedWarning, viewOf } from "../../core/cluster-scope.ts";
 import { orCommands } from "../../core/command-text.ts";
 import { nearest } from "../../core/nearest.ts";
 import { flag, flagOf, readDuration, withExample, word } from "../../core/params.ts";
@@ -39,7 +40,7 @@ export const traces = defineRead({
     const server = traceServerFor(systems, asked);
     if (isRefusal(server)) return server;
     if (namespace !== undefined)
-      return clustersOf(server, clusters).map((cluster): SystemPlace => {
+      return clustersOf(viewOf(server.clusterScope, asked.cluster ?? null), clusters).map((cluster): SystemPlace => {
         return { kind: "system", system: server.system, cluster, of: { kind: "namespace", cluster, namespace } };
       });
     const known = server.clusters.length === 0 ? [null] : server.clusters;
@@ -51,11 +52,21 @@ export const traces = defineRead({
     const { operation = null, namespace = null, since: time = usualMs } = args;
     const service = namespace === null ? await serviceNamed(server, args.service) : args.service;
     if (isRefusal(service)) return service;
-    const refused = namespace === null ? null : await whyNoLogs(clusters, server, { person, namespace });
+    const view = viewOf(server.clusterScope, args.cluster ?? null);
+    const refused = namespace === null ? null : await whyNoLogs(clusters, view, { person, namespace });
     if (refused !== null) return refused;
-    const sought = { service, operation, namespace, fromMs: requestedAt - time, untilMs: requestedAt };
+    const sought = {
+      service,
+      operation,
+      namespace,
+      cluster: view.matcher,
+      fromMs: requestedAt - time,
+      untilMs: requestedAt,
+    };
     const found = await waitingFor(server.title, server.traces.find(sought, rowsMost));
-    return isRefusal(found) ? found : { ...found, sought, server: server.title };
+    if (isRefusal(found)) return found;
+    const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
+    return { ...found, warnings, sought, server: formatServer(server.title, view) };
   },
   answer: (found) => tracesMessage(found),
 });

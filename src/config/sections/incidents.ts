@@ -1,5 +1,6 @@
 // `incidents`: who is called, how fast, where updates go, the checklists, and Alertmanager's webhook.
 
+import { clusterLabelKeys } from "../../core/cluster-settings.ts";
 import type { Config } from "../../core/config.ts";
 import { severities } from "../../core/incident.ts";
 import { listAt, textAt } from "../../core/json.ts";
@@ -128,6 +129,11 @@ export const incidents = s.optional("Incidents. They work without this section."
       severity("A severity."),
       { default: {} },
     ),
+    clusters: s.names(
+      "The clusters that its alerts can come from. With one, an alert without a cluster label belongs to it. Default: those of the `alertmanager` servers, or else all.",
+      { examples: ["production"] },
+    ),
+    ...clusterLabelKeys,
   }),
 });
 
@@ -138,11 +144,16 @@ export function incidentProblems(
 ): readonly s.Problem[] {
   const { alerts, escalation, checklists: lists } = config.incidents;
   const accounts = config.accounts.map((one) => one.name);
+  const clusters = config.clusters.map((one) => one.name);
   const known = listAt(config.file, "onCall", "schedules").map((one) => textAt(one, "name"));
   return within(
     ["incidents"],
     [
       ...(alerts === undefined ? [] : unlessKnown(["alerts", "account"], "account", alerts.account, accounts)),
+      ...(alerts?.clusters ?? []).flatMap((one) => unlessKnown(["alerts", "clusters"], "cluster", one, clusters)),
+      ...Object.entries(alerts?.clusterAliases ?? {}).flatMap(([value, one]) =>
+        unlessKnown(["alerts", "clusterAliases", value], "cluster", one, clusters),
+      ),
       ...escalation.flatMap(({ schedules }, index) =>
         schedules.flatMap((one) => unlessKnown(["escalation", index, "schedules"], "schedule", one, known)),
       ),

@@ -1,4 +1,5 @@
 // Lines of pods that a log system has kept: found by words, counted by the minute, and grouped by what they have in common.
+import type { ClusterMatcher } from "../cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
 export const logLevels = ["error", "warn", "info"] as const;
@@ -11,6 +12,8 @@ export interface Sought {
   readonly level: LogLevel | null;
   /** null: all that the server keeps. An empty one is refused. */
   readonly namespace: string | null;
+  /** null where the server has no cluster label. */
+  readonly cluster: ClusterMatcher | null;
   /** A pattern of whole pod names, of `podsOf` in src/kubernetes/pod-names.ts; null: all. */
   readonly pods: string | null;
   readonly fromMs: number;
@@ -38,7 +41,10 @@ export interface Kept<Of> {
   readonly warnings: readonly string[];
 }
 
-/** Each refuses where the server does not answer, does not take the query, or has no field for what is sought. */
+/**
+ * Each refuses where the server does not answer, does not take the query, or has no field for what is sought. Each leaves out what
+ * the server sends of another or an unknown namespace or cluster, and warns of that.
+ */
 export interface LogSearch {
   /** The newest first. */
   lines(sought: Sought, most: number): Promise<Kept<readonly LogLine[]> | Refusal>;

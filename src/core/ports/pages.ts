@@ -1,6 +1,8 @@
 // Pages of an outside system that show a place in a cluster over time, such as dashboards: links for people.
 
 export interface PagePlace {
+  /** null: none was named. */
+  readonly cluster: string | null;
   readonly namespace: string | null;
   /** null: the namespace as a whole. */
   readonly object: { readonly kind: string; readonly name: string } | null;

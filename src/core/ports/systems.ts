@@ -1,5 +1,6 @@
 // The outside systems that the configuration names, as verbs of theirs use them.
 
+import type { ClusterScope } from "../cluster-scope.ts";
 import type { ChangeMarks } from "./change-marks.ts";
 import type { Gauge } from "./gauge.ts";
 import type { LogSearch } from "./log-search.ts";
@@ -20,6 +21,8 @@ export interface SystemInstance {
   readonly title: string;
   /** The clusters that it is about; empty where that is not known. */
   readonly clusters: readonly string[];
+  /** Tells the data of its clusters apart. */
+  readonly clusterScope: ClusterScope;
   /** What the system's folder made of it; nobody else knows its type. */
   readonly port: unknown;
   readonly pipelines?: Pipelines;

@@ -1,4 +1,5 @@
 // Requests that a trace system has kept: those of one service that failed, and the slowest.
+import type { ClusterMatcher } from "../cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface SoughtTraces {
@@ -8,6 +9,8 @@ export interface SoughtTraces {
   readonly operation: string | null;
   /** Only spans of this one are read, by their attribute `k8s.namespace.name`; null: all. An empty one is refused. */
   readonly namespace: string | null;
+  /** Only spans whose attribute fits are read; null where the server has no cluster label. */
+  readonly cluster: ClusterMatcher | null;
   readonly fromMs: number;
   readonly untilMs: number;
 }

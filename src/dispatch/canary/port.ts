@@ -1,4 +1,5 @@
 // What the verbs about canaries are handed.
+import { checkOneCluster, viewOf } from "../../core/cluster-scope.ts";
 import { fullName } from "../../core/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Canaries } from "../../core/ports/canaries.ts";
@@ -25,7 +26,8 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
           `${cluster} has no Prometheus${instance === undefined ? "" : ` “${instance}”`}, so the bot can't check a canary.`,
           "The bot's admin can add one to the configuration.",
         );
-      if (other === undefined) return whyNoMetrics(deps, server, { person, query: "errors" }) ?? server.key;
+      const mixed = checkOneCluster(server.title, viewOf(server.clusterScope, cluster));
+      if (other === undefined) return whyNoMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
       return refuse(
         "bad-argument",
         `Both ${server.title} and ${other.title} have metrics of ${cluster}.`,

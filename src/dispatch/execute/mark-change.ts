@@ -2,6 +2,7 @@
 
 import { changeView } from "../../changes/view.ts";
 import { askerName } from "../../core/agent.ts";
+import { type ClusterScope, labelValues } from "../../core/cluster-scope.ts";
 import type { RanChange } from "../../core/ports/change-marks.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
@@ -43,7 +44,7 @@ export async function markChange(
     systems
       .marks()
       .filter(isAbout)
-      .map(({ marks }) => marks.mark(change, within)),
+      .map(({ marks, clusterScope }) => marks.mark(withAliases(change, clusterScope, clusters), within)),
   );
   const refused = marked.find((one) => isRefusal(one));
   const now = clock.now();
@@ -51,6 +52,12 @@ export async function markChange(
   if (signal.aborted) return { againAt: now };
   log.warn("a change is not marked", { request: request.id, says: refused.message });
   return now - request.endedAt < longestMs ? { againAt: now + againMs } : undefined;
+}
+
+/** A dashboard filters annotations by its own name for the cluster. */
+function withAliases(change: RanChange, scope: ClusterScope, clusters: ReadonlySet<string>): RanChange {
+  const aliases = change.places.filter((one) => clusters.has(one)).flatMap((one) => labelValues(scope, one));
+  return { ...change, places: [...new Set([...change.places, ...aliases])] };
 }
 
 function ranOf(

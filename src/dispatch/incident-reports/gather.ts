@@ -6,7 +6,7 @@ import { type Incident, serviceText, type TimelineEntry } from "../../core/incid
 import type { Plot } from "../../core/incident-report.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isCovered, type Request, standingGlass, standingVotes } from "../../core/request.ts";
-import { plottedOf } from "../../incidents/alerts.ts";
+import { plottedOf, queryToPlot } from "../../incidents/alerts.ts";
 import type { Deed, ReportFacts } from "../../incidents/report/facts.ts";
 import { marginMs, overIncident } from "../../incidents/report/plots.ts";
 import type { Deps } from "../deps.ts";
@@ -86,7 +86,10 @@ export async function wholePlot(handling: Handling, incident: Incident): Promise
   const { alert, service, startedAt } = incident;
   if (systems.gauges().length === 0) return [];
   const minutes = Math.ceil((clock.now() - startedAt + marginMs) / 60_000);
-  for (const metric of [plottedOf(alert?.query ?? "").query, service?.name && `errors ${serviceText(service)}`]) {
+  for (const metric of [
+    plottedOf(queryToPlot(alert, service) ?? "").query,
+    service?.name && `errors ${serviceText(service)}`,
+  ]) {
     if (!metric) continue;
     const read = await readFor(handling, incident, `metrics ${metric} --since ${minutes}m`);
     const picture = isRefusal(read) ? undefined : read.attachments.find((one) => one.picture !== undefined)?.picture;

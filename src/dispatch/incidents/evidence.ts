@@ -2,10 +2,12 @@
 
 import { pagesAbout } from "../../commands/cluster/diagnosis/pages.ts";
 import { signalsAbout } from "../../commands/cluster/diagnosis/signals.ts";
+import type { FiredAlert } from "../../core/alert.ts";
+import { formatUnknownCluster } from "../../core/cluster-scope.ts";
 import { sentence } from "../../core/command-text.ts";
 import type { Incident, Service } from "../../core/incident.ts";
 import { serviceText } from "../../core/incident.ts";
-import type { Message } from "../../core/message.ts";
+import { code, type Message } from "../../core/message.ts";
 import { oneLine } from "../../core/one-line.ts";
 import type { Target } from "../../core/params.ts";
 import type { Picture } from "../../core/picture.ts";
@@ -14,7 +16,7 @@ import type { Systems } from "../../core/ports/systems.ts";
 import { noSystems } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Rated } from "../../incidents/alerts.ts";
-import { alertMessage, linksOf, plottedOf, withWorst, worstOf } from "../../incidents/alerts.ts";
+import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "../../incidents/alerts.ts";
 import type { IncidentStep } from "../../incidents/step.ts";
 import { channelOf } from "../../incidents/step.ts";
 import { evidenceKey } from "../../incidents/tasks.ts";
@@ -31,6 +33,12 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
   const { deps } = handling;
   const { service } = incident;
   if (channelOf(incident) === null) return undefined;
+  if (service === null && incident.alert?.unknownCluster !== undefined) {
+    const { alert } = incident;
+    const why = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
+    await once(deps, incident, "diagnosis", (now) => withUnknownCluster(now, alert, why));
+    return undefined;
+  }
   const place = service === null ? "" : serviceText(service);
   let read = await readFor(handling, incident, `diagnose ${place}`);
   // An alert may name a service that is no workload.
@@ -58,6 +66,13 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
   });
   return undefined;
 };
+
+function withUnknownCluster(incident: Incident, { name, namespace, workload }: FiredAlert, why: string): IncidentStep {
+  const text = `There is no diagnosis: the cluster of alert ${name} is unknown. ${why}`;
+  const service = serviceText({ cluster: "CLUSTER", namespace, name: workload });
+  const next = [" To name the cluster now: ", code(`/ops incident service ${incident.id} ${service}`)];
+  return { incident, happened: [{ kind: "evidence", text }], says: [notice("warn", [text, ...next])] };
+}
 
 function diagnosed(incident: Incident, answer: Message, more: readonly Message[]): IncidentStep {
   const { cause: found = null, since = null, symptoms = [] } = answer.gist ?? {};
@@ -89,10 +104,11 @@ export const postAlert: TaskHandler = async (handling, incident) => {
   const found = incident.alerts.firing > 0 || service === null ? null : await worstAbout(deps, systems, service);
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
   if (alert !== null) {
+    const query = queryToPlot(alert, service);
     const read =
-      alert.query === null || deps.systems.gauges().length === 0
+      query === null || deps.systems.gauges().length === 0
         ? null
-        : await readFor(handling, incident, `metrics ${plottedOf(alert.query).query} --since 1h`);
+        : await readFor(handling, incident, `metrics ${plottedOf(query).query} --since 1h`);
     const said = alertMessage(alert, read);
     await once(deps, incident, "alert", (now) => {
       const step = found === null ? { incident: now } : withWorst(now, found, deps.clock.now());
@@ -113,9 +129,7 @@ async function worstAbout(deps: Deps, systems: Systems, { cluster, namespace, na
   const config = deps.inForce().incidents;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const { signals } = await signalsAbout({ systems, clock: deps.clock }, target, { cluster, zone: config.timeZone });
-  const alerts = signals.flatMap(({ alert, isSilenced }) =>
-    alert?.workload === name && (alert.cluster ?? cluster) === cluster && !isSilenced ? [alert] : [],
-  );
+  const alerts = signals.flatMap(({ alert, isSilenced }) => (alert?.workload === name && !isSilenced ? [alert] : []));
   return worstOf(alerts, config, {});
 }
 

@@ -3,13 +3,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
 import type { FiredAlert, SentAlert } from "../../core/alert.ts";
-import { alertTitle, fingerprintOf, startOf } from "../../core/alert.ts";
+import { fingerprintOf, startOf } from "../../core/alert.ts";
 import type { Incident } from "../../core/incident.ts";
 import { isOngoing } from "../../core/incident.ts";
 import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Rated } from "../../incidents/alerts.ts";
-import { alertNames, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "../../incidents/alerts.ts";
+import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "../../incidents/alerts.ts";
 import { isAboutTheSame, mostOngoing, openIncident } from "../../incidents/open.ts";
 import type { Happening, IncidentStep } from "../../incidents/step.ts";
 import { commandButton, notice } from "../../incidents/words.ts";
@@ -17,7 +17,6 @@ import type { Deps } from "../deps.ts";
 import { ongoingIncidents } from "../incident-record/find.ts";
 import { storeStep } from "../incident-record/store-step.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
-import { defaultCluster } from "./service.ts";
 
 /** Incidents that alerts open on one cluster within this time probably have one cause. */
 const linkedWithinMs = 300_000;
@@ -80,14 +79,6 @@ async function endedBy(tx: Tx, delivered: readonly SentAlert[]) {
   });
 }
 
-function subjectOf(deps: Deps, alert: FiredAlert): Subject {
-  const { cluster: label, namespace, workload, name } = alert;
-  const cluster = label ?? defaultCluster(deps);
-  if (cluster === null) return { title: workload === null ? name : `Alerts of ${workload}`, service: null };
-  const title = alertTitle(alert);
-  return { title, service: { cluster, namespace, name: workload } };
-}
-
 async function begin(taking: Taking, fresh: readonly SentAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
   const config = deps.inForce().incidents;
@@ -101,7 +92,8 @@ async function begin(taking: Taking, fresh: readonly SentAlert[]): Promise<void>
   const joining = new Map<string, SentAlert[][]>();
   for (const group of Map.groupBy(
     fresh,
-    ({ alert }) => `${alert.cluster}:${alert.namespace}/${alert.workload ?? alert.name}`,
+    ({ alert }) =>
+      `${alert.cluster ?? `?${alert.unknownCluster?.value}`}:${alert.namespace}/${alert.workload ?? alert.name}`,
   ).values()) {
     const worst = worstOf(
       group.map(({ alert }) => alert),
@@ -109,7 +101,7 @@ async function begin(taking: Taking, fresh: readonly SentAlert[]): Promise<void>
       config.alerts?.trusted ?? {},
     );
     if (worst === null) continue;
-    const own = subjectOf(deps, worst.alert);
+    const own = subjectOf(worst.alert);
     const isFull = open.size >= mostByAlerts;
     let id = homeOf(own) ?? (isFull ? homeOf(overflow) : undefined);
     if (id === undefined) {
@@ -156,7 +148,7 @@ async function join(taking: Taking, id: string, sent: readonly SentAlert[]): Pro
   const alerts = sent.map(({ alert }) => alert);
   // An alert gives powers over its own service only.
   const isOwn = (alert: FiredAlert) =>
-    before.service !== null && isDeepStrictEqual(subjectOf(deps, alert).service, before.service);
+    before.service !== null && isDeepStrictEqual(subjectOf(alert).service, before.service);
   const worst = worstOf(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
   const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
   await tx.incidents.putAlerts(sent.map(({ key }) => ({ key, incident: id, isFiring: true })));

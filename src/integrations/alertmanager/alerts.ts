@@ -1,6 +1,8 @@
 // `alerts`: what is firing, the worst and newest first, in the few lines that a phone shows.
+import { formatServer } from "../../core/cluster-scope.ts";
 import { optionalAsTyped } from "../../core/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { isElsewhere, isNarrowed } from "./clusters.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
 import { alertsMessage } from "./render.ts";
 import { type Alert, system } from "./system.ts";
@@ -16,9 +18,17 @@ export const alerts = system.read({
     const matchers = which.includes("=") || which.includes("!~") ? readMatchers(which) : ([] as readonly Matcher[]);
     if (isRefusal(matchers)) return matchers;
     const found = await alertmanager.alerts(matchers);
-    return isRefusal(found) || matchers.length > 0 ? found : found.filter((alert) => hasText(alert, which));
+    if (isRefusal(found)) return found;
+    const { view } = alertmanager;
+    const fitting = matchers.length > 0 ? found : found.filter((alert) => hasText(alert, which));
+    if (!isNarrowed(view, matchers)) return { shown: fitting, elsewhere: [], view: { ...view, matcher: null } };
+    const { shown = [], elsewhere = [] } = Object.groupBy(fitting, (one) =>
+      isElsewhere(view, one) ? "elsewhere" : "shown",
+    );
+    return { shown, elsewhere, view };
   },
-  answer: (found, { which = "" }, on) => alertsMessage(found, { which, on }),
+  answer: ({ shown, elsewhere, view }, { which = "" }, { title }) =>
+    alertsMessage(shown, { which, on: { title: formatServer(title, view) }, scope: view.scope, elsewhere }),
 });
 
 function hasText({ labels, annotations }: Alert, text: string): boolean {

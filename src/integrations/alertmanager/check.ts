@@ -1,10 +1,12 @@
 // The routine check of silences: those that last long, repeat another, or pile up.
+
 import type { Check, Checking, Verdict } from "../../core/check.ts";
 import { clusterIn } from "../../core/params.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { waitingFor } from "../../core/waiting.ts";
 import { placesOfInstance } from "../system/choose.ts";
+import { silencesElsewhere } from "./clusters.ts";
 import { matchersText, type Silence } from "./silence-data.ts";
 import { type Alertmanager, system } from "./system.ts";
 
@@ -29,9 +31,11 @@ async function checkServer({ ports, target }: Checking, server: SystemInstance):
   if (denied !== null) return [{ unchecked: `${server.title}: ${denied}` }];
   const all = await waitingFor(server.title, (server.port as Alertmanager).silences());
   if (isRefusal(all)) return [{ unchecked: all.message }];
+  const cluster = clusterIn(target);
   const isElsewhere = ({ matchers }: Silence): boolean =>
-    target.kind === "namespace" &&
-    matchers.some(({ name, how, value }) => name === "namespace" && how === "=" && value !== target.namespace);
+    (cluster !== null && silencesElsewhere(server.clusterScope, matchers, cluster)) ||
+    (target.kind === "namespace" &&
+      matchers.some(({ name, how, value }) => name === "namespace" && how === "=" && value !== target.namespace));
   return verdictsOf(
     all.filter((one) => one.state === "active" && !isElsewhere(one)),
     server,

@@ -1,6 +1,7 @@
 // Alerts as a short list: those of one name stand together, and those that nobody is notified of are only counted.
 
-import { alertTitle, firedAlert } from "../../core/alert.ts";
+import { alertTitle, type FiredAlert, firedAlert } from "../../core/alert.ts";
+import { type ClusterScope, clusterOfLabels, defaultLabel, formatUnknownCluster } from "../../core/cluster-scope.ts";
 import { escapedText } from "../../core/command-text.ts";
 import type { Button } from "../../core/message.ts";
 import { bold, code, type Icon, type Message, message, type Piece, type Span, time } from "../../core/message.ts";
@@ -23,39 +24,60 @@ export interface Asked {
   /** "" for all. */
   readonly which: string;
   readonly on: { readonly title: string };
+  readonly scope: ClusterScope;
+  /** Those of other clusters than the one that was asked about. */
+  readonly elsewhere: readonly Alert[];
 }
 
-export function alertsMessage(found: readonly Alert[], { which, on }: Asked): Message {
+export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere }: Asked): Message {
   const active = found
     .filter(({ state }) => state === "active")
     .toSorted((a, b) => rank(b) - rank(a) || b.since - a.since);
   const hidden = hiddenText(found);
   const isFor = which === "" ? [] : [" for ", code(which)];
-  const folded: readonly Piece[] = hidden === "" ? [] : [{ kind: "small", text: [hidden] }];
+  const folded = [hidden, ...formatElsewhere(elsewhere, scope)]
+    .filter((text) => text !== "")
+    .map((text): Piece => ({ kind: "small", text: [text] }));
   if (active.length === 0)
     return message(`No alert is firing on ${on.title}.`, [
       { kind: "text", icon: "ok", text: [`No alert is firing on ${on.title}`, ...isFor, "."] },
       ...folded,
     ]);
-  const groups = [...Map.groupBy(active, ({ labels }) => `${labels.alertname} ${labels.severity}`).values()];
+  const keyOf = ({ labels }: Alert) =>
+    JSON.stringify([labels.alertname, labels.severity, clusterOfLabels([scope], labels)]);
+  const groups = [...Map.groupBy(active, keyOf).values()];
   const count = `${active.length} ${active.length === 1 ? "alert is" : "alerts are"} firing`;
   return message(`${count} on ${on.title}`, [
     { kind: "text", text: [bold(count), ...isFor, ` on ${on.title}`] },
-    { kind: "list", rows: groups.map(rowOf), toSee: "To see fewer, type for example: alerts severity=critical" },
+    {
+      kind: "list",
+      rows: groups.map((group) => rowOf(group, scope)),
+      toSee: "To see fewer, type for example: alerts severity=critical",
+    },
     ...folded,
   ]);
 }
 
-function rowOf(group: readonly Alert[]): readonly Piece[] {
+/** They are counted, so that a quiet cluster is not taken for an all-clear. */
+function formatElsewhere(alerts: readonly Alert[], scope: ClusterScope): readonly string[] {
+  const active = alerts.filter(({ state }) => state === "active");
+  return [...Map.groupBy(active, ({ labels }) => String(clusterOfLabels([scope], labels)))].map(
+    ([cluster, { length }]) =>
+      `Not shown: ${length} firing on ${cluster}. To see ${length === 1 ? "it" : "them"}: /ops alerts ${scope.clusters.includes(cluster) ? `--cluster ${cluster}` : `${scope.label}=~.+`}`,
+  );
+}
+
+function rowOf(group: readonly Alert[], scope: ClusterScope): readonly Piece[] {
   const [first] = group;
   if (first === undefined) return [];
   const { alertname = "An alert without a name", severity = "" } = first.labels;
   const summary = first.annotations.summary ?? first.annotations.description ?? "";
   const lines = group.slice(0, ofOneMost).map((alert): readonly Span[] => {
-    const about = aboutOf(alert);
+    const about = aboutOf(alert, scope);
     return [`${about === "" ? "since" : `${about}, since`} `, time(alert.since)];
   });
   const more = group.length - lines.length;
+  const fired = firedAlert(first, [scope]);
   return [
     {
       kind: "text",
@@ -64,13 +86,15 @@ function rowOf(group: readonly Alert[]): readonly Piece[] {
     },
     ...lines.map((text): Piece => ({ kind: "small", text })),
     ...(more === 0 ? [] : [{ kind: "small", text: [`and ${more} more of this name`] } as const]),
-    { kind: "buttons", buttons: [declareButton(first)] },
+    // A declared incident would get the channel's cluster, which is a guess.
+    fired.unknownCluster === undefined
+      ? { kind: "buttons", buttons: [declareButton(fired)] }
+      : { kind: "small", text: [formatUnknownCluster(fired.unknownCluster, "alertmanager")] },
   ];
 }
 
 /** The alert's words become a title, so none of them may be read as a flag. */
-function declareButton(alert: Alert): Button {
-  const fired = firedAlert(alert);
+function declareButton(fired: FiredAlert): Button {
   const { cluster, namespace, workload } = fired;
   const title = oneLine(alertTitle(fired), 140)
     .replaceAll(/["“”„‟«»″`]/g, "'")
@@ -84,8 +108,11 @@ function declareButton(alert: Alert): Button {
 }
 
 /** `checkout in shop on production`; where no label is known, all of them. */
-export function aboutOf({ labels }: Pick<Alert, "labels">): string {
-  const { alertname: _, severity: _severity, namespace = "", cluster = "", ...others } = labels;
+export function aboutOf({ labels }: Pick<Alert, "labels">, scope: ClusterScope): string {
+  const { alertname: _, severity: _severity, namespace = "", [scope.label ?? defaultLabel]: value, ...others } = labels;
+  const found = clusterOfLabels([scope], labels);
+  // With one cluster in the configuration, its name says nothing.
+  const cluster = typeof found !== "string" ? "an unknown cluster" : value || scope.known.length > 1 ? found : "";
   const subject = subjects.find((name) => others[name] !== undefined);
   const what = subject === undefined ? all(others) : (others[subject] ?? "");
   const places = [namespace === "" ? "" : `in ${namespace}`, cluster === "" ? "" : `on ${cluster}`];

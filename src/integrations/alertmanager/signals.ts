@@ -1,5 +1,7 @@
 // The alerts about a place, with the object that each names by the labels of the usual rules.
+
 import { firedAlert } from "../../core/alert.ts";
+import { type ClusterScope, defaultLabel } from "../../core/cluster-scope.ts";
 import type { Signal, Signals } from "../../core/ports/signals.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Alert, Alertmanager } from "./system.ts";
@@ -17,14 +19,16 @@ const kinds = {
   node: "Node",
 } as const;
 
-export const signals = (port: Pick<Alertmanager, "alerts">): Signals => ({
+export const signals = (port: Pick<Alertmanager, "alerts" | "view">): Signals => ({
   async about({ namespace }) {
     const found = await port.alerts(namespace === null ? [] : [{ name: "namespace", how: "=", value: namespace }]);
-    return isRefusal(found) ? found : found.filter(({ state }) => state !== "inhibited").map(signalOf);
+    return isRefusal(found)
+      ? found
+      : found.filter(({ state }) => state !== "inhibited").map((one) => signalOf(one, port.view.scope));
   },
 });
 
-function signalOf(alert: Alert): Signal {
+function signalOf(alert: Alert, scope: ClusterScope): Signal {
   const { labels, annotations, since, state } = alert;
   const name = labels.alertname ?? "an alert";
   const summary = annotations.summary ?? annotations.message ?? "";
@@ -33,15 +37,18 @@ function signalOf(alert: Alert): Signal {
     says: `Alert ${name} fires${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary}`}`,
     since,
     on: objectIn(labels),
-    alert: firedAlert(alert),
-    ...(state === "silenced" ? { isSilenced: true } : matchersOf(labels)),
+    alert: firedAlert(alert, [scope]),
+    ...(state === "silenced" ? { isSilenced: true } : matchersOf(labels, scope.label ?? defaultLabel)),
   };
 }
 
-/** This alert of this object. None where a label could be read as further words of a command. */
-function matchersOf(labels: Alert["labels"]): Pick<Signal, "matchers"> {
-  const names = ["alertname", ...["namespace", ...Object.keys(kinds)].filter((name) => labels[name] !== undefined)];
-  if (!names.every((name) => /^[\w.:-]{1,100}$/.test(labels[name] ?? ""))) return {};
+/** This alert of this object in this cluster. None where a label could be read as further words of a command. */
+function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
+  const names = [
+    "alertname",
+    ...[clusterLabel, "namespace", ...Object.keys(kinds)].filter((name) => labels[name] !== undefined),
+  ];
+  if (!names.every((name) => /^[\w.:/@-]{1,200}$/.test(labels[name] ?? ""))) return {};
   return { matchers: names.map((name) => `${name}=${labels[name]}`).join(" ") };
 }
 

@@ -1,7 +1,10 @@
 // `silence`: nobody is notified of some alerts for a time.
+
 import { askerName } from "../../core/agent.ts";
+import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/cluster-scope.ts";
 import { asTyped, durationText, durationWord, readDuration, said, withExample, wordOf } from "../../core/params.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { narrowed } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
 import { aboutOf } from "./render.ts";
@@ -15,6 +18,7 @@ interface Facts {
   readonly matchers: readonly Matcher[];
   /** That are firing and that it would hide. */
   readonly hidden: readonly Alert[];
+  readonly view: ClusterView;
 }
 
 export const silence = system.change({
@@ -33,21 +37,23 @@ export const silence = system.change({
     for: said("for", wordOf(lasts, withExample("silence service=checkout for 2h because REASON", readDuration))),
   },
   observe: async (alertmanager, { matchers: typed, for: ms }): Promise<Facts | Refusal> => {
-    const matchers = readMatchers(typed);
-    if (isRefusal(matchers)) return matchers;
-    const wrong = tooWide(matchers) ?? wrongLength(typed, ms, alertmanager.longestSilenceMs);
+    const given = readMatchers(typed);
+    if (isRefusal(given)) return given;
+    const { view } = alertmanager;
+    const matchers = narrowed(view, given);
+    const wrong = tooWide(given) ?? wrongLength(typed, ms, alertmanager.longestSilenceMs);
     if (wrong !== null) return wrong;
     // Alertmanager judges the patterns: what it cannot read is refused here.
     const found = await alertmanager.alerts(matchers);
-    return isRefusal(found) ? found : { matchers, hidden: found.filter(({ state }) => state === "active") };
+    return isRefusal(found) ? found : { matchers, view, hidden: found.filter(({ state }) => state === "active") };
   },
-  decide: ({ matchers, hidden }, { for: ms }, { person, reason, requestId }) => {
+  decide: ({ matchers, hidden, view }, { for: ms }, { person, reason, requestId }) => {
     const on = matchersText(matchers);
     const length = durationWord(ms);
     return {
       title: `Silence ${on} for ${length}`,
       ...{ effect: makeSilence, on, input: { for: length, by: askerName(person), why: reason ?? "" }, before: null },
-      notes: [hiddenNote(hidden)],
+      notes: [hiddenNote(hidden, view.scope), ...clustersNote(matchers, view)],
       undo:
         requestId === undefined
           ? { kind: "none", because: "It ends by itself." }
@@ -76,10 +82,17 @@ function wrongLength(typed: string, ms: number, longestMs: number): Refusal | nu
   );
 }
 
+function clustersNote(matchers: readonly Matcher[], view: ClusterView): readonly string[] {
+  const namesCluster = matchers.some(({ name }) => name === (view.scope.label ?? defaultLabel));
+  return namesCluster || view.clusters.length < 2
+    ? []
+    : [`It names no cluster, so it holds in ${formatClusters(view)}.`];
+}
+
 /** Said of the moment of the request: it stands on the card for as long as that waits. */
-function hiddenNote(hidden: readonly Alert[]): string {
+function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
   if (hidden.length === 0) return "No alert was firing that it hides.";
-  const names = hidden.slice(0, shownMost).map((alert) => `${alert.labels.alertname} (${aboutOf(alert)})`);
+  const names = hidden.slice(0, shownMost).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);
   const more = hidden.length > shownMost ? `, and ${hidden.length - shownMost} more` : "";
   const count = hidden.length === 1 ? "1 alert was" : `${hidden.length} alerts were`;
   return `${count} firing that it hides: ${names.join(", ")}${more}.`;

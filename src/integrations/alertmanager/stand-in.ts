@@ -30,7 +30,7 @@ interface Sample {
   readonly inhibitedBy: readonly string[];
   readonly rule?: string;
 }
-const alerts: readonly Sample[] = [
+const samples: readonly Sample[] = [
   {
     labels: { ...shop, alertname: "HighErrorRate", severity: "critical", service: "checkout" },
     ...{ summary: "31% of requests fail", minutes: 9, inhibitedBy: [] },
@@ -52,19 +52,20 @@ const alerts: readonly Sample[] = [
 
 const equals = (name: string, value: string): Matcher => ({ name, value, isRegex: false, isEqual: true });
 
-export function standIn(): StandIn<{ readonly longestSilenceMs: number }> {
+export function standIn(alerts = samples): StandIn<{ readonly longestSilenceMs: number }> {
   const renewed: Silence = {
     ...{ id: "5a1e0c3d-4f0b-4a53-9d3c-2b8f1a6f7e10", matchers: [equals("alertname", "CertificateExpiry")] },
     ...{ startsAt: new Date().toISOString(), endsAt: new Date(Date.now() + 300 * minuteMs).toISOString() },
     ...{ createdBy: "finn", comment: "is renewed tonight" },
   };
   const silences = new Map([[renewed.id, renewed]]);
-  return { settings: { longestSilenceMs: 1_440 * minuteMs }, answer: (call) => answer(call, silences) };
+  return { settings: { longestSilenceMs: 1_440 * minuteMs }, answer: (call) => answer(call, silences, alerts) };
 }
 
 function answer(
   { method, path, query, headers, body, trouble }: StandInCall,
   silences: Map<string, Silence>,
+  alerts: readonly Sample[],
 ): StandInAnswer {
   const id = /^\/api\/v2\/silence\/([^/]+)$/.exec(path)?.[1];
   if (id !== undefined && method === "DELETE") return expire(silences.get(id));
@@ -80,12 +81,12 @@ function answer(
     matchers.push(matcher);
   }
   const active = [...silences.values()].filter((silence) => stateOf(silence) === "active");
-  const found = alertsIn(trouble).filter(({ labels }) => fitsAll(labels, matchers));
+  const found = alertsIn(alerts, trouble).filter(({ labels }) => fitsAll(labels, matchers));
   return { status: 200, body: found.map((alert) => alertJson(alert, active)) };
 }
 
 /** Those of checkout fire since a few minutes after its trouble began, and end with it. */
-function alertsIn(trouble: StandInCall["trouble"]): typeof alerts {
+function alertsIn(alerts: readonly Sample[], trouble: StandInCall["trouble"]): readonly Sample[] {
   if (trouble === undefined) return alerts;
   const minutes = Math.max(0, Math.floor((Date.now() - trouble.fromMs) / minuteMs) - 6);
   return alerts.flatMap((one) => {

@@ -1,4 +1,5 @@
 // Alertmanager as the bot knows it. Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
+import { type ClusterView, emptyView } from "../../core/cluster-scope.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -20,6 +21,8 @@ export interface Alert {
 }
 
 export interface Alertmanager {
+  /** The cluster that the command is about. `alerts` and `silences` give those of all clusters. */
+  readonly view: ClusterView;
   /** Those that are firing and that all matchers fit. */
   alerts(matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal>;
   /** Those in force and to come; what is over is kept for some days. */
@@ -42,7 +45,9 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
     silences: (which) => silences(api, which?.withExpired === true),
     send: (ask, deadlineMs) => send(api, { ...ask, signal: AbortSignal.timeout(deadlineMs) }),
     longestSilenceMs,
+    view: emptyView,
   }),
+  inView: (port, view) => ({ ...port, view }),
   effects,
   signals,
   examine: async (port) => {

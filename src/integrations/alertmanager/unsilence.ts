@@ -1,6 +1,8 @@
 // `unsilence`: ends a silence before its time, whoever made it.
+
 import { durationWord, word } from "../../core/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { unnarrowed } from "./clusters.ts";
 import { endSilence } from "./effects.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";
@@ -19,13 +21,17 @@ export const unsilence = system.change({
   params: { id: word({ usage: "ID", summary: "of the silence, or of the request that made it" }) },
   observe: async (alertmanager, { id }) => {
     const found = await alertmanager.silences();
-    return isRefusal(found) ? found : meant(found, id.toLowerCase());
+    const silence = isRefusal(found) ? found : meant(found, id.toLowerCase());
+    return isRefusal(silence) ? silence : { silence, view: alertmanager.view };
   },
-  decide: (silence, _args, { requestedAt }) => {
+  decide: ({ silence, view }, _args, { requestedAt }) => {
     const { id, matchers, endsAt, createdBy, why } = silence;
     const on = matchersText(matchers);
     const left = Math.floor((endsAt - requestedAt) / leastMs) * leastMs;
-    const again = { verb: "silence", args: { matchers: on, for: durationWord(left) } };
+    const again = {
+      verb: "silence",
+      args: { matchers: matchersText(unnarrowed(view, matchers)), for: durationWord(left) },
+    };
     return {
       title: `End the silence of ${on}`,
       ...{ effect: endSilence, on: `silence ${shortId(silence)}`, input: { id } },

@@ -4,19 +4,67 @@ import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
 import { levelWords } from "../system/log-search.ts";
 
+/**
+ * One field can be mapped in three ways under one index pattern: as keyword, as text with a `.keyword` beside it (an index
+ * without a template), or as text alone. On text, `term: shop` also finds `shop-payroll`.
+ */
+interface Condition {
+  /** Fits exactly, in the first two. */
+  readonly exact: JsonObject;
+  /** May fit, in the third. Only the line itself tells. */
+  readonly inText: JsonObject;
+}
+
+export const baseField = (field: string): string => field.replace(/\.keyword$/, "");
+
+const anyOf = (should: readonly JsonObject[]): JsonObject => ({ bool: { should, minimum_should_match: 1 } });
+
+/** `words`: what each fitting value begins with. */
+function conditionOn(field: string, query: (field: string) => JsonObject, words: readonly string[]): Condition {
+  const base = baseField(field);
+  const keyword = `${base}.keyword`;
+  // An analyzer drops the "!" and a keyword keeps it, so this fits only where the field is text.
+  const asText = anyOf(words.map((word) => ({ match: { [base]: { query: `${word}!`, operator: "and" } } })));
+  return {
+    exact: anyOf([query(keyword), { bool: { filter: [query(base)], must_not: [asText] } }]),
+    inText: { bool: { filter: [asText], must_not: [{ exists: { field: keyword } }] } },
+  };
+}
+
+const oneOf = (field: string, values: readonly string[]): Condition =>
+  conditionOn(field, (name) => ({ terms: { [name]: values } }), values);
+
+/** The whole words before the first pattern character. */
+function podWords(pods: string): string {
+  const [start = ""] = /^(?:[\w-]|\\\.)*/.exec(pods) ?? [];
+  return (start === pods ? start : start.slice(0, start.lastIndexOf("-") + 1)).replaceAll("\\", "");
+}
+
+function conditionsOf({ namespace, pods, cluster }: Sought, fields: Fields): readonly Condition[] {
+  return [
+    ...(namespace === null ? [] : [oneOf(fields.namespace, [namespace])]),
+    ...(cluster === null ? [] : [oneOf(cluster.label, cluster.values)]),
+    ...(pods === null ? [] : [conditionOn(fields.pod, (name) => ({ regexp: { [name]: pods } }), [podWords(pods)])]),
+  ];
+}
+
+/** Of the lines that `queryOf` finds, those that surely are of the place. Only these are counted. */
+export function exactPlace(sought: Sought, fields: Fields): JsonObject {
+  return { bool: { filter: conditionsOf(sought, fields).map(({ exact }) => exact) } };
+}
+
 /** What people wrote is only ever the text of a phrase: all else filters, and nothing that must fit widens what is filtered. */
 export function queryOf(sought: Sought, fields: Fields, texts: readonly string[]): JsonObject {
-  const { text, level, namespace, pods, fromMs, untilMs } = sought;
+  const { text, level, fromMs, untilMs } = sought;
   const words = level === null ? [] : levelWords(level);
   const inTexts = { fields: texts, lenient: true };
   const leveled: JsonObject =
     fields.level === null
       ? { multi_match: { ...inTexts, query: words.join(" "), operator: "or" } }
-      : { terms: { [fields.level]: words } };
+      : { terms: { [baseField(fields.level)]: words } };
   const filter: readonly JsonObject[] = [
     { range: { "@timestamp": { gte: fromMs, lt: untilMs, format: "epoch_millis" } } },
-    ...(namespace === null ? [] : [{ term: { [fields.namespace]: namespace } }]),
-    ...(pods === null ? [] : [{ regexp: { [fields.pod]: pods } }]),
+    ...conditionsOf(sought, fields).map(({ exact, inText }) => anyOf([exact, inText])),
     ...(words.length === 0 ? [] : [leveled]),
   ];
   const phrase = { multi_match: { ...inTexts, query: text.toWellFormed(), type: "phrase" } };

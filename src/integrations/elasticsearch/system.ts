@@ -6,8 +6,9 @@ import * as s from "../../core/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { candidates, type Fields, fields } from "../system/log-fields.ts";
-import { byMinute, type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
-import { queryOf } from "./query.ts";
+import { type Origin, originOf } from "../system/log-origin.ts";
+import { type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
+import { baseField, exactPlace, queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
   fields,
@@ -36,8 +37,9 @@ export const system = defineSystem<Logs, Settings>({
 
 /** Less than the client waits for the whole answer. */
 const timeout = "7s";
+const sampledLines = 50;
 
-function searching(api: JsonApi, { index, textFields, fields: named }: Settings): LogSystem {
+function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
   const search = async (sought: Sought, found: Fields, more: JsonObject): Promise<Json | Refusal> => {
     const body = { timeout, track_total_hits: false, query: queryOf(sought, found, textFields), ...more };
     const query = { ignore_unavailable: "true" };
@@ -50,7 +52,7 @@ function searching(api: JsonApi, { index, textFields, fields: named }: Settings)
   const kept = <Of>(answer: Json, found: Of): Kept<Of> => ({ found, warnings: warningsIn(answer, api.system) });
   return {
     title: api.system,
-    async fieldNames() {
+    async fieldNames(named) {
       const query = { fields: candidates(named).join(","), ignore_unavailable: "true" };
       const read = await api.read(`/${index}/_field_caps`, { query });
       if (isRefusal(read)) return read;
@@ -61,7 +63,7 @@ function searching(api: JsonApi, { index, textFields, fields: named }: Settings)
       );
     },
     async lines(sought, found, most) {
-      const wanted = ["@timestamp", found.namespace, found.pod, ...textFields];
+      const wanted = ["@timestamp", ...placeFields(found), ...textFields];
       const answer = await search(sought, found, {
         ...{ size: most, _source: false, sort: [{ "@timestamp": "desc" }] },
         fields: wanted.map((field) => (field === "@timestamp" ? { field, format: "epoch_millis" } : { field })),
@@ -74,21 +76,40 @@ function searching(api: JsonApi, { index, textFields, fields: named }: Settings)
     },
     async perMinute(sought, found) {
       const minutes = { date_histogram: { field: "@timestamp", fixed_interval: "1m" } };
-      const answer = await search(sought, found, { size: 0, aggs: { minutes } });
+      const exact = exactPlace(sought, found);
+      const answer = await search(sought, found, {
+        aggs: { exact: { filter: exact, aggs: { minutes } }, unsure: { filter: { bool: { must_not: [exact] } } } },
+        // Grouping by a field fails in every index that maps it as text, so some of the counted lines tell their origin.
+        post_filter: exact,
+        size: sampledLines,
+        _source: false,
+        fields: ["@timestamp", ...placeFields(found)].map((field) => ({ field })),
+      });
       if (isRefusal(answer)) return answer;
-      const buckets = listAt(answer, "aggregations", "minutes", "buckets");
+      const buckets = listAt(answer, "aggregations", "exact", "minutes", "buckets");
       const counts = buckets.map((one) => [numberAt(one, 0, "key"), numberAt(one, 0, "doc_count")] as const);
-      return kept(answer, byMinute(sought, counts));
+      const origins = listAt(answer, "hits", "hits").map((hit) => lineOf(hit, found, []));
+      const isShort = numberAt(answer, 0, "aggregations", "unsure", "doc_count") > 0;
+      const short = `The count may be too low: an index of ${api.system} has no keyword field for the namespace, pod or cluster.`;
+      return {
+        found: [{ origins, counts }],
+        warnings: [...warningsIn(answer, api.system), ...(isShort ? [short] : [])],
+      };
     },
     // Elasticsearch groups lines only with a licence, OpenSearch only in another language.
     patterns: async () => null,
   };
 }
 
-function lineOf(hit: Json, { namespace, pod }: Fields, texts: readonly string[]): LogLine {
+const placeFields = ({ namespace, pod, cluster }: Fields): readonly string[] =>
+  [namespace, pod, ...(cluster === null ? [] : [cluster])].map(baseField);
+
+function lineOf(hit: Json, found: Fields, texts: readonly string[]): LogLine & Origin {
   const first = (field: string): string => String(at(hit, "fields", field, 0) ?? "");
+  // A line that names two namespaces belongs to neither.
+  const whole = (field: string): string => [...new Set(listAt(hit, "fields", baseField(field)))].join();
   const text = texts.map(first).find((one) => one !== "") ?? "";
-  return { atMs: Number(first("@timestamp")), namespace: first(namespace), pod: first(pod), text };
+  return { ...originOf(whole, found), atMs: Number(first("@timestamp")), pod: whole(found.pod), text };
 }
 
 /** It answers with what it has when time is up or a part of it is away. */

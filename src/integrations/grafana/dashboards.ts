@@ -1,8 +1,10 @@
 // `dashboards`: links to the dashboards of a workload or a namespace, filled in, or to those with some words in their titles.
+
 import { type Message, message, type Piece } from "../../core/message.ts";
-import { optionalAsTyped, scope, type Target } from "../../core/params.ts";
+import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/params.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { withClusterNote } from "../system/cluster-note.ts";
 import type { Dashboard } from "./links.ts";
 import { searchMost, system } from "./system.ts";
 
@@ -27,17 +29,20 @@ export const dashboards = system.read({
     }),
   },
   observe: async (grafana, { text, target }, { requestedAt }) => {
-    const place: PagePlace = { ...placeOf(target), fromMs: requestedAt - hourMs, untilMs: requestedAt };
+    const { view } = grafana;
+    const cluster = target === undefined ? null : clusterIn(target);
+    const place: PagePlace = { ...placeOf(target), cluster, fromMs: requestedAt - hourMs, untilMs: requestedAt };
     const named = place.object?.name ?? place.namespace;
     const [refused, found] = await Promise.all([grafana.look(), grafana.search(text ?? named ?? "")]);
     if (refused !== null) return refused;
     if (isRefusal(found)) return found;
     const own = text === undefined ? grafana.about(place) : null;
     const all = [...(own === null ? [] : [own]), ...found.filter(({ uid }) => uid !== own?.uid)];
-    const linked = all.map((one): Linked => ({ ...one, url: grafana.page(one, place) }));
-    return { linked, about: text ?? named, hasMore: found.length >= searchMost };
+    const linked = all.map((one): Linked => ({ ...one, url: grafana.page(one, place, view) }));
+    return { linked, view, about: text ?? named, hasMore: found.length >= searchMost };
   },
-  answer: ({ linked, about, hasMore }, _args, { title }) => answer(linked, { about, hasMore, title }),
+  answer: ({ linked, view, about, hasMore }, _args, { title }) =>
+    withClusterNote(answer(linked, { about, hasMore, title }), { title, view }),
 });
 
 interface Told {

@@ -1,4 +1,5 @@
 // Links to dashboards with the place and the time filled in.
+import type { ClusterView } from "../../core/cluster-scope.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 
 export interface Dashboard {
@@ -29,8 +30,15 @@ export function dashboardFor(known: readonly Dashboard[], { namespace, object }:
 }
 
 /** Grafana passes over variables that a dashboard does not have. */
-export function pathTo({ uid }: Pick<Dashboard, "uid">, { namespace, object, fromMs, untilMs }: PagePlace): string {
+export function pathTo(
+  { uid }: Pick<Dashboard, "uid">,
+  { namespace, object, fromMs, untilMs }: PagePlace,
+  { matcher, clusters }: ClusterView,
+): string {
   const query = new URLSearchParams({ from: String(fromMs), to: String(untilMs) });
+  // A cluster has its first alias there, or else its name.
+  const [value] = clusters.length === 1 ? (matcher?.values ?? []) : [];
+  if (value !== undefined) query.set(`var-${matcher?.label}`, value);
   if (namespace !== null) query.set("var-namespace", namespace);
   if (object?.kind === "Pod") query.set("var-pod", object.name);
   else if (object !== null) {

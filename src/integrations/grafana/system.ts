@@ -1,4 +1,5 @@
 // Grafana as the bot knows it. Source: grafana.com/docs, “Folder/Dashboard Search HTTP API”.
+import { type ClusterView, emptyView } from "../../core/cluster-scope.ts";
 import { type Json, textAt } from "../../core/json.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
@@ -10,6 +11,7 @@ import { annotations } from "./annotations.ts";
 import { type Dashboard, dashboardFor, pathTo } from "./links.ts";
 
 export interface Grafana {
+  readonly view: ClusterView;
   /** Those with these words in their titles; all for "". */
   search(words: string): Promise<readonly Dashboard[] | Refusal>;
   /** Asks anew which dashboards it has for places in clusters. */
@@ -17,7 +19,7 @@ export interface Grafana {
   /** Of those that it had at the last look. */
   about(place: PagePlace): Dashboard | null;
   /** null where the address must not be shown. */
-  page(dashboard: Dashboard, place: PagePlace): string | null;
+  page(dashboard: Dashboard, place: PagePlace, view: ClusterView): string | null;
   readonly marks: ChangeMarks | null;
 }
 
@@ -57,16 +59,18 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
         return refused ?? null;
       },
       about: (place) => dashboardFor(known, place),
-      page: (dashboard, place) => api.page(pathTo(dashboard, place), page),
+      page: (dashboard, place, view) => api.page(pathTo(dashboard, place, view), page),
+      view: emptyView,
       marks: isMarked ? annotations(api) : null,
     };
   },
+  inView: (port, view) => ({ ...port, view }),
   // The bot examines its systems each minute: what links need is known before anybody asks.
   examine: (port) => port.look(),
   pages: (port) => ({
     about(place) {
       const dashboard = port.about(place);
-      return dashboard === null ? null : port.page(dashboard, place);
+      return dashboard === null ? null : port.page(dashboard, place, port.view);
     },
   }),
   marks: ({ marks }) => marks,

@@ -20,6 +20,7 @@ function answer({ path, query, trouble }: StandInCall): StandInAnswer {
     leastMs: Number(/^(\d+)us$/.exec(asked("duration_min"))?.[1] ?? 0) / 1_000,
     hasFailed: attributes.error === "true" ? true : null,
     namespace: attributes["k8s.namespace.name"] ?? "",
+    cluster: attributes.cluster ?? "",
     trouble,
   });
   if (found.length === 0) return failed(404, "No traces found");

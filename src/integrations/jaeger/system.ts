@@ -1,14 +1,12 @@
 // Jaeger as the bot knows it, from version 2 on. Source: jaegertracing.io/docs/latest/architecture/apis, “api_v3”.
 import { at, isJsonObject, listAt } from "../../core/json.ts";
-import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import * as s from "../../core/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { spansIn } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { type TraceSystem, tracesIn, type WantedTraces } from "../system/trace-search.ts";
-import { namespaceKey } from "../system/trace-spans.ts";
+import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
 
 const settings = s.object("Its own settings.", [], {
   page: pageAddress("The address of its page for people, where it is not `url`. Links to traces start with it.", {
@@ -16,7 +14,7 @@ const settings = s.object("Its own settings.", [], {
   }),
 });
 
-export const system = defineSystem<TraceSearch, s.ValueOf<typeof settings>>({
+export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   name: "jaeger",
   title: "Jaeger",
   settings,
@@ -31,6 +29,7 @@ export const system = defineSystem<TraceSearch, s.ValueOf<typeof settings>>({
 
 function searching(api: JsonApi, page: string | undefined): TraceSystem {
   return {
+    title: api.system,
     async services() {
       const read = await api.read("/api/v3/services");
       if (isRefusal(read)) return read;
@@ -52,10 +51,10 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
 }
 
 function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, namespace, fromMs, untilMs, leastMs, isFailed, most } = wanted;
+  const { service, operation, fromMs, untilMs, leastMs, isFailed, most } = wanted;
   const attributes = {
     ...(isFailed ? { error: "true" } : {}),
-    ...(namespace === null ? {} : { [namespaceKey]: namespace }),
+    ...wanted.attributes,
   };
   return {
     "query.service_name": service,

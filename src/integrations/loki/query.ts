@@ -1,4 +1,5 @@
 // What is sought, in LogQL. Source: grafana.com/docs/loki/latest/query/log_queries.
+import { valuesPattern } from "../../core/cluster-scope.ts";
 import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
 import { levelWords } from "../system/log-search.ts";
@@ -7,10 +8,11 @@ import { levelWords } from "../system/log-search.ts";
 const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
 /** What people wrote stands in one pattern that means itself, in any case; the streams are chosen before it. */
-export function queryOf({ text, level, namespace, pods }: Sought, fields: Fields): string {
+export function queryOf({ text, level, namespace, cluster, pods }: Sought, fields: Fields): string {
   const streams = [
     // At least one choice is needed, and what it matches may not be empty.
     `${fields.namespace}${namespace === null ? '=~".+"' : `=${quoted(namespace)}`}`,
+    ...(cluster === null ? [] : [`${cluster.label}=~${quoted(valuesPattern(cluster.values))}`]),
     ...(pods === null ? [] : [`${fields.pod}=~${quoted(pods)}`]),
   ];
   const words = level === null ? "" : levelWords(level).join("|");

@@ -1,5 +1,5 @@
 // A Loki that keeps the last hour of the sample shop's logs, as Alloy sends them. It reads so much of LogQL as the bot writes.
-import { type SampleLine, sampleLines } from "../system/sample-logs.ts";
+import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
 export const standIn: StandIn<{ readonly fields: Record<never, never> }> = { settings: { fields: {} }, answer };
@@ -8,15 +8,15 @@ const mostLines = 5_000;
 const minuteMs = 60_000;
 
 function answer({ path, query }: StandInCall): StandInAnswer {
-  if (path === "/loki/api/v1/labels") return succeeded(["container", "namespace", "pod"]);
+  if (path === "/loki/api/v1/labels") return succeeded(["cluster", "container", "namespace", "pod"]);
   if (path === "/loki/api/v1/status/buildinfo") return { status: 200, body: { version: "3.7.0" } };
   if (path !== "/loki/api/v1/query_range") return { status: 404, text: "404 page not found" };
   const [start = 0, end = 0] = ["start", "end"].map((name) => Number(BigInt(query.get(name) ?? 0) / 1_000_000n));
   const asked = query.get("query") ?? "";
-  const counted = /^sum\(count_over_time\((.*) \[1m\]\)\)$/s.exec(asked)?.[1];
+  const [, by = "", counted] = /^sum(?: by \(([\w,]+)\) )?\(count_over_time\((.*) \[1m\]\)\)$/s.exec(asked) ?? [];
   const fits = readQuery(counted ?? asked);
   if (typeof fits === "string") return { status: 400, text: fits };
-  if (counted !== undefined) return succeeded({ resultType: "matrix", result: countsOf({ start, end }, fits) });
+  if (counted !== undefined) return succeeded({ resultType: "matrix", result: countsOf({ start, end }, fits, by) });
   const limit = Number(query.get("limit") ?? 100);
   if (limit > mostLines)
     return {
@@ -26,7 +26,7 @@ function answer({ path, query }: StandInCall): StandInAnswer {
   const found = sampleLines(end).filter((line) => line.atMs >= start && fits(line));
   const streams = Map.groupBy(found.toReversed().slice(0, limit), ({ pod }) => pod);
   const result = [...streams].map(([pod, lines]) => ({
-    stream: { namespace: lines[0]?.namespace, pod },
+    stream: { cluster: sampleCluster, namespace: lines[0]?.namespace, pod },
     values: lines.map(({ atMs, text }) => [`${atMs}000000`, text]),
   }));
   return succeeded({ resultType: "streams", result });
@@ -37,15 +37,29 @@ const succeeded = (data: unknown): StandInAnswer => ({ status: 200, body: { stat
 type Fits = (line: SampleLine) => boolean;
 
 /** Minutes without lines are missing. The last sample ends a moment before the minute after what is asked about. */
-function countsOf({ start, end }: { readonly start: number; readonly end: number }, fits: Fits): readonly unknown[] {
-  const lines = sampleLines(end - minuteMs + 1).filter(fits);
-  const values: unknown[] = [];
-  for (let at = start; at <= end; at += minuteMs) {
-    const { length } = lines.filter(({ atMs }) => atMs > at - minuteMs && atMs <= at);
-    if (length > 0) values.push([at / 1_000, String(length)]);
-  }
-  return values.length === 0 ? [] : [{ metric: {}, values }];
+function countsOf(
+  { start, end }: { readonly start: number; readonly end: number },
+  fits: Fits,
+  by: string,
+): readonly unknown[] {
+  const groupOf = (line: SampleLine) => Object.entries(labelsOf(line)).filter(([name]) => by.split(",").includes(name));
+  const groups = Map.groupBy(sampleLines(end - minuteMs + 1).filter(fits), (line) => JSON.stringify(groupOf(line)));
+  return [...groups].flatMap(([labels, lines]) => {
+    const values: unknown[] = [];
+    for (let at = start; at <= end; at += minuteMs) {
+      const { length } = lines.filter(({ atMs }) => atMs > at - minuteMs && atMs <= at);
+      if (length > 0) values.push([at / 1_000, String(length)]);
+    }
+    return values.length === 0 ? [] : [{ metric: Object.fromEntries(JSON.parse(labels) as string[][]), values }];
+  });
 }
+
+const labelsOf = ({ namespace, pod, level }: SampleLine): Readonly<Record<string, string>> => ({
+  cluster: sampleCluster,
+  namespace,
+  pod,
+  detected_level: level,
+});
 
 const string = String.raw`"(?:[^"\\\n]|\\.)*"`;
 const matcher = String.raw`(\w+)\s*(=~|=)\s*(${string})`;
@@ -78,9 +92,8 @@ function textFits(written: string): Fits {
 function labelFits([, name = "", how = "", written = '""']: readonly (string | undefined)[]): Fits {
   const value = JSON.parse(written) as string;
   const pattern = new RegExp(how === "=" ? /^$/ : `^(?:${value})$`);
-  return ({ namespace, pod, level }) => {
-    const labels: Readonly<Record<string, string>> = { namespace, pod, detected_level: level };
-    const given = labels[name] ?? "";
+  return (line) => {
+    const given = labelsOf(line)[name] ?? "";
     return how === "=" ? given === value : pattern.test(given);
   };
 }

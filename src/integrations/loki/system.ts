@@ -1,12 +1,15 @@
 // Loki as the bot knows it. Source: grafana.com/docs/loki/latest/reference/loki-http-api.
+
 import { type Json, listAt, textAt } from "../../core/json.ts";
 import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as s from "../../core/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
+import { minuteMs } from "../system/log-checks.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
-import { byMinute, type LogSystem, type Logs, minuteMs, searchIn } from "../system/log-search.ts";
+import { type Origin, originFields, originOf } from "../system/log-origin.ts";
+import { type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
 import { queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -65,12 +68,15 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
       );
     },
     async perMinute(sought, found) {
-      const query = `sum(count_over_time(${queryOf(sought, found)} [1m]))`;
+      const by = originFields(sought, found);
+      const query = `sum${by.length === 0 ? "" : ` by (${by}) `}(count_over_time(${queryOf(sought, found)} [1m]))`;
       const answer = await range(query, { ...timesOf(sought), step: "60" });
       if (isRefusal(answer)) return answer;
-      const samples = resultOf(answer, "matrix")?.flatMap((series) => listAt(series, "values"));
-      if (samples === undefined) return api.unreachable("its answer is not understood");
-      return kept(answer, byMinute(sought, samples.map(countOf)));
+      const groups = resultOf(answer, "matrix")?.map((series) => ({
+        origins: [originOf((label) => textAt(series, "metric", label), found)],
+        counts: listAt(series, "values").map(countOf),
+      }));
+      return groups === undefined ? api.unreachable("its answer is not understood") : kept(answer, groups);
     },
     // It has those of whole streams, whatever words are sought.
     patterns: async () => null,
@@ -93,11 +99,12 @@ function resultOf(answer: Json, type: "streams" | "matrix"): readonly Json[] | u
 }
 
 /** `at` in nanoseconds, which are more than a number holds exactly. */
-function linesOf(stream: Json, fields: Fields): readonly { readonly at: bigint; readonly line: LogLine }[] {
-  const [namespace, pod] = [textAt(stream, "stream", fields.namespace), textAt(stream, "stream", fields.pod)];
+function linesOf(stream: Json, fields: Fields): readonly { readonly at: bigint; readonly line: LogLine & Origin }[] {
+  const label = (name: string): string => textAt(stream, "stream", name);
+  const whose = { ...originOf(label, fields), pod: label(fields.pod) };
   return listAt(stream, "values").map((value) => {
     const at = BigInt(textAt(value, 0));
-    return { at, line: { atMs: Number(at / 1_000_000n), namespace, pod, text: textAt(value, 1) } };
+    return { at, line: { ...whose, atMs: Number(at / 1_000_000n), text: textAt(value, 1) } };
   });
 }
 

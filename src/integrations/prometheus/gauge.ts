@@ -1,6 +1,8 @@
 // A query's values at one moment, one for each series.
+import { checkOneCluster } from "../../core/cluster-scope.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { portForQuery } from "./in-view.ts";
 import { placeOf } from "./place.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 import type { Answered, Prometheus } from "./system.ts";
@@ -11,7 +13,7 @@ const recentSeconds = 150;
 export function gauge(port: Prometheus): Gauge {
   return {
     async values(query, atMs) {
-      const answered = await port.at(query, atMs);
+      const answered = await portForQuery(port, query).at(query, atMs);
       if (isRefusal(answered)) return answered;
       if (answered.series.some(({ samples }) => samples.length > 1))
         return refuse(
@@ -26,6 +28,8 @@ export function gauge(port: Prometheus): Gauge {
       const place = placeOf({ kind: "object", object });
       const seconds = Math.floor((range.untilMs - range.fromMs) / 1_000);
       if (place === null || seconds < 1) return null;
+      const mixed = checkOneCluster(port.title, port.view);
+      if (mixed !== null) return mixed;
       const known = await port.names(requestSelectors(place), range);
       if (isRefusal(known)) return known;
       const queries = requestQueries(place, known, `${seconds}s`);

@@ -1,7 +1,10 @@
 // `metrics`: what a PromQL query gives, or a named one about a workload, in the few lines that a phone shows.
-import { asTyped, flagOf, readDuration, scope, withExample } from "../../core/params.ts";
+import { type ClusterView, formatClusters, hasOtherCluster } from "../../core/cluster-scope.ts";
+import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/params.ts";
 import type { Picture } from "../../core/picture.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { withClusterNote } from "../system/cluster-note.ts";
+import { portForQuery } from "./in-view.ts";
 import { isNamed, type Named, namedQuery, needsPlace } from "./named.ts";
 import { type Place, placeOf } from "./place.ts";
 import { seriesMessage } from "./render.ts";
@@ -65,14 +68,24 @@ export const metrics = system.read({
     if (tooMany !== null) return tooMany;
     const shown = time === null ? null : { ...range, zone: person.zone };
     if (place !== null) return aboutPlace(prometheus, typed, { place, range, shown });
-    const found =
-      time === null ? await prometheus.at(query, requestedAt) : await overOrStep(prometheus, query, { range, typed });
+    const port = portForQuery(prometheus, query);
+    const found = time === null ? await port.at(query, requestedAt) : await overOrStep(port, query, { range, typed });
     if (isRefusal(found)) return found;
     // A metric may be called like a named query.
     if (found.series.length === 0 && isNamed(prometheus, query)) return needsPlace(query);
-    return { ...found, range: shown, named: null, limits: [], thresholds: [], place };
+    return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
   },
-  answer: (seen, { query }, on) => seriesMessage({ ...seen, query: seen.named?.query ?? query, on }),
+  answer: (seen, { query, target }, on) => {
+    const { view, named } = seen;
+    const cluster = target === undefined ? null : clusterIn(target);
+    const isPlain =
+      view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
+    const clusters = isPlain ? "" : ` (${formatClusters(view)})`;
+    return withClusterNote(seriesMessage({ ...seen, query: named?.query ?? query, clusters, on }), {
+      title: on.title,
+      view,
+    });
+  },
 });
 
 export interface Seen extends Answered {
@@ -81,6 +94,7 @@ export interface Seen extends Answered {
   /** null: the query was typed. */
   readonly named: Named | null;
   readonly place: Place | null;
+  readonly view: ClusterView;
   readonly limits: readonly Series[];
   readonly thresholds: Picture["bounds"];
 }
@@ -101,6 +115,7 @@ async function aboutPlace(
   // Without them the plot still says what was asked.
   return {
     ...{ ...found, range: shown, named, place },
+    view: prometheus.view,
     limits: limits === null || isRefusal(limits) ? [] : limits.series,
     thresholds: isRefusal(rules) ? [] : thresholdOf(rules, named.query, place),
   };

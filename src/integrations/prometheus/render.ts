@@ -10,9 +10,11 @@ import { plotOf } from "./plot.ts";
 import type { Series } from "./series.ts";
 import { unitOfQuery } from "./unit.ts";
 
-export interface Shown extends Seen {
+export interface Shown extends Omit<Seen, "view"> {
   /** PromQL. */
   readonly query: string;
+  /** Follows the title: " (production)". */
+  readonly clusters?: string;
   readonly on: { readonly title: string };
 }
 
@@ -20,10 +22,10 @@ export interface Shown extends Seen {
 const rowsMost = 10;
 
 export function seriesMessage(shown: Shown): Message {
-  const { series: answered, warnings, query, on, range, named, place, limits, thresholds } = shown;
+  const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
   const when = range === null ? "now" : `over ${durationText(range.untilMs - range.fromMs)}`;
-  const title = named === null || place === null ? query : `${placeText(place)}: ${named.says}`;
-  const what: Text = named === null ? [code(query)] : [bold(title)];
+  const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.says}`}${clusters}`;
+  const what: Text = named === null ? [code(query), clusters] : [bold(title)];
   const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${says}`] }));
   const series = answered.toSorted((a, b) => rank(b) - rank(a));
   const unit = named?.unit ?? unitOfQuery(query);

@@ -1,6 +1,9 @@
 // `rules`: alerting and recording rules, those that fail first, then those whose alerts fire.
+import { formatServer } from "../../core/cluster-scope.ts";
 import { bold, code, type Icon, type Message, message, type Piece } from "../../core/message.ts";
 import { optionalAsTyped } from "../../core/params.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { withClusterNote } from "../system/cluster-note.ts";
 import type { Rule } from "./state.ts";
 import { system } from "./system.ts";
 
@@ -11,12 +14,18 @@ export const rules = system.read({
   summary: "Show alerting and recording rules with their state and errors",
   examples: ["rules", "rules checkout"],
   params: { which: optionalAsTyped({ usage: "TEXT", summary: "a part of a rule's name, group, labels or query" }) },
-  observe: async (prometheus) => prometheus.rules(),
-  answer: (all, { which = "" }, { title }) =>
-    rulesMessage(
-      all.filter((one) => hasText(one, which)),
-      { which, title },
-    ),
+  observe: async (prometheus) => {
+    const all = await prometheus.rules();
+    return isRefusal(all) ? all : { all, view: prometheus.view };
+  },
+  answer: ({ all, view }, { which = "" }, { title }) => {
+    const found = all.filter((one) => hasText(one, which));
+    return withClusterNote(rulesMessage(found, { which, title: formatServer(title, view) }), {
+      title,
+      view,
+      narrowed: "A rule that names no cluster covers all of them, and may be firing for another one.",
+    });
+  },
 });
 
 function hasText({ name, group, labels, query }: Rule, text: string): boolean {

@@ -1,4 +1,5 @@
 // What the people who use a workload notice, by the metrics of its requests: more of them fail than usual, or they are slow.
+import { checkOneCluster } from "../../core/cluster-scope.ts";
 import type { Picture } from "../../core/picture.ts";
 import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -49,6 +50,8 @@ const leastHarmed = 5;
 export const signals = (port: Prometheus): Signals => ({
   async about({ namespace, ...asked }) {
     if (namespace === null || asked.workload === null) return [];
+    const mixed = checkOneCluster(port.title, port.view);
+    if (mixed !== null) return mixed;
     const [place, time] = [{ ...asked, namespace }, AbortSignal.timeout(mostMs)];
     const [noticed, throttled] = await Promise.all([symptoms(port, place, time), throttling(port, place, time)]);
     if (isRefusal(noticed)) return noticed;

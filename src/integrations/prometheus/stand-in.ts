@@ -10,30 +10,34 @@ export const standIn: StandIn<{ readonly queries: Readonly<Record<string, string
   settings: {
     queries: { orders: 'sum(rate(http_requests_total{namespace="$namespace",pod=~"$pods",code="200"}[5m]))' },
   },
-  answer,
+  answer: answerWith(metricsOf),
 };
 
 /** Without a sample cluster, checkout broke so long before what is asked about. */
 const brokenMs = 22 * 60_000;
 
-function answer(call: StandInCall): StandInAnswer {
-  try {
-    return answerTo(call);
-  } catch (error) {
-    if (error instanceof RE2JSSyntaxException) return failed(`invalid parameter "query": ${error.message}`);
-    throw error;
-  }
+type MetricsOf = typeof metricsOf;
+
+export function answerWith(metrics: MetricsOf): StandIn["answer"] {
+  return (call) => {
+    try {
+      return answerTo(call, metrics);
+    } catch (error) {
+      if (error instanceof RE2JSSyntaxException) return failed(`invalid parameter "query": ${error.message}`);
+      throw error;
+    }
+  };
 }
 
-function answerTo({ path, query, trouble }: StandInCall): StandInAnswer {
+function answerTo({ path, query, trouble }: StandInCall, metrics: MetricsOf): StandInAnswer {
   const endMs = Number(query.get("end") ?? query.get("time") ?? Date.now() / 1_000) * 1_000;
   const shown: Trouble = trouble ?? { fromMs: endMs - brokenMs, untilMs: null };
   switch (path) {
     case "/api/v1/query":
     case "/api/v1/query_range":
-      return asked(path, query, shown);
+      return asked(path, query, metrics(shown));
     case "/api/v1/label/__name__/values":
-      return succeeded(namesOf(query.getAll("match[]"), shown));
+      return succeeded(namesOf(query.getAll("match[]"), metrics(shown)));
     case "/api/v1/targets":
       return succeeded(targets(endMs));
     case "/api/v1/rules":
@@ -43,11 +47,11 @@ function answerTo({ path, query, trouble }: StandInCall): StandInAnswer {
   }
 }
 
-function asked(path: string, query: URLSearchParams, trouble: Trouble): StandInAnswer {
+function asked(path: string, query: URLSearchParams, metrics: ReturnType<MetricsOf>): StandInAnswer {
   const text = query.get("query") ?? "";
   const wrong = whyWrong(text);
   if (wrong !== null) return failed(`invalid parameter "query": ${wrong}`);
-  const valueAt = evaluated(text, metricsOf(trouble));
+  const valueAt = evaluated(text, metrics);
   if (path === "/api/v1/query") {
     const at = Number(query.get("time"));
     const value = valueAt(at);
@@ -69,9 +73,9 @@ function asked(path: string, query: URLSearchParams, trouble: Trouble): StandInA
   return result("matrix", [...series.values()]);
 }
 
-function namesOf(selectors: readonly string[], trouble: Trouble): readonly string[] {
+function namesOf(selectors: readonly string[], metrics: ReturnType<MetricsOf>): readonly string[] {
   const wanted = selectors.map((one) => one.match(/[a-zA-Z_]\w*(?=[=!])|=~|!~|!?=|"(?:[^"\\]|\\.)*"/g) ?? []);
-  const found = metricsOf(trouble).filter(({ labels }) => wanted.some((words) => matches(labels, words)));
+  const found = metrics.filter(({ labels }) => wanted.some((words) => matches(labels, words)));
   return [...new Set(found.map(({ labels }) => labels.__name__ ?? ""))];
 }
 

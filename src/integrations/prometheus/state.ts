@@ -5,6 +5,7 @@ import { labelsOf } from "./series.ts";
 export interface ScrapeTarget {
   readonly job: string;
   readonly instance: string;
+  readonly labels: Readonly<Record<string, string>>;
   readonly health: "up" | "down" | "unknown";
   /** "" where the last scrape went well. */
   readonly error: string;
@@ -30,6 +31,7 @@ export function targetsIn(data: Json): readonly ScrapeTarget[] | null {
     return {
       job: textAt(one, "labels", "job") || textAt(one, "scrapePool"),
       instance: textAt(one, "labels", "instance") || textAt(one, "scrapeUrl"),
+      labels: labelsOf(one, "labels"),
       health: health === "up" || health === "down" ? health : "unknown",
       error: textAt(one, "lastError"),
       // The year 1: not scraped yet.

@@ -1,4 +1,5 @@
 // Prometheus as the bot knows it. Source: prometheus.io/docs/prometheus/latest/querying/api.
+import { type ClusterView, emptyView } from "../../core/cluster-scope.ts";
 import type { Json } from "../../core/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as s from "../../core/settings.ts";
@@ -6,6 +7,7 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Asking, ask } from "./ask.ts";
 import { gauge } from "./gauge.ts";
+import { inView } from "./in-view.ts";
 import { ownQueries } from "./own-queries.ts";
 import { type Series, seriesOf } from "./series.ts";
 import { signals } from "./signals.ts";
@@ -25,6 +27,10 @@ export interface Range {
 
 export interface Prometheus {
   readonly title: string;
+  /** The clusters that its answers are of. */
+  readonly view: ClusterView;
+  /** The same server without the cluster matcher, where this port adds one. */
+  readonly whole?: Prometheus;
   /** Name → PromQL, of the configuration. */
   readonly queries: Readonly<Record<string, string>>;
   /** As of one moment: each series has one sample. `signal`: what the call shares its time with. */
@@ -37,6 +43,8 @@ export interface Prometheus {
     range: Omit<Range, "stepMs">,
     signal?: AbortSignal,
   ): Promise<readonly string[] | Refusal>;
+  /** Those of the targets that it scrapes now. */
+  labelValues(label: string): Promise<readonly string[] | Refusal>;
   targets(): Promise<readonly ScrapeTarget[] | Refusal>;
   rules(signal?: AbortSignal): Promise<readonly Rule[] | Refusal>;
 }
@@ -53,7 +61,9 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
   name: "prometheus",
   title: "Prometheus",
   settings,
-  open: (api, { queries, tenant }) => ({ title: api.system, queries, ...asking(api, tenant) }),
+  open: (api, { queries, tenant }) => ({ title: api.system, queries, view: emptyView, ...asking(api, tenant) }),
+  inView,
+  labelValues: (port, label) => port.labelValues(label),
   examine: async (port) => {
     const answered = await port.at("1", 0);
     return isRefusal(answered) ? answered : null;
@@ -68,7 +78,7 @@ const timeout = "7s";
 
 const seconds = (ms: number): string => String(ms / 1_000);
 
-function asking(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries"> {
+function asking(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant, "thanos-tenant": tenant };
   const series = async (path: string, query: Asked, signal?: AbortSignal): Promise<Answered | Refusal> => {
     const told = await ask(api, path, { query: { ...query, timeout }, signal, headers });
@@ -89,6 +99,10 @@ function asking(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "tit
         ...{ path: "label/__name__/values", query: { "match[]": selectors, ...between(range) }, signal },
         reader: (data) => (Array.isArray(data) ? data.map(String) : null),
       }),
+    async labelValues(label) {
+      const found = await series("query", { query: `sum by (${label}) (up)` });
+      return isRefusal(found) ? found : found.series.flatMap(({ labels }) => labels[label] ?? []);
+    },
     targets: () => read({ path: "targets", query: { state: "active" }, reader: targetsIn }),
     rules: (signal) => read({ path: "rules", query: { exclude_alerts: "true" }, signal, reader: rulesIn }),
   };

@@ -1,5 +1,8 @@
 // `targets`: what Prometheus scrapes, and what of it is down, the worst job first.
+import { formatServer } from "../../core/cluster-scope.ts";
 import { bold, type Message, message, type Piece, time } from "../../core/message.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { withClusterNote } from "../system/cluster-note.ts";
 import type { ScrapeTarget } from "./state.ts";
 import { system } from "./system.ts";
 
@@ -13,8 +16,16 @@ export const targets = system.read({
   summary: "Show what Prometheus scrapes, and which targets are down",
   examples: ["targets", "targets --cluster production"],
   params: {},
-  observe: (prometheus) => prometheus.targets(),
-  answer: (found, _args, { title }) => targetsMessage(found, title),
+  observe: async (prometheus) => {
+    const found = await prometheus.targets();
+    return isRefusal(found) ? found : { found, view: prometheus.view };
+  },
+  answer: ({ found, view }, _args, { title }) =>
+    withClusterNote(targetsMessage(found, formatServer(title, view)), {
+      title,
+      view,
+      narrowed: `Targets without the label ${view.matcher?.label} are left out.`,
+    }),
 });
 
 function targetsMessage(found: readonly ScrapeTarget[], title: string): Message {

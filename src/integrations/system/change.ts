@@ -9,7 +9,7 @@ import type { SystemInstance } from "../../core/ports/systems.ts";
 import type { Prices } from "../../core/prices.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ChangeTraits } from "../../core/verb-traits.ts";
-import { type Chosen, chooseInstance, instanceParams } from "./choose.ts";
+import { type Chosen, chooseInstance, instanceParams, type NamedSystem, portFor } from "./choose.ts";
 
 /** One change, and what people read of it; the seam adds on which server. */
 export interface SystemDraft extends Omit<EffectChange, "kind" | "system"> {
@@ -44,7 +44,7 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
 const verifyWithinMs = 60_000;
 
 export function changeOf<Port, P extends Params, F>(
-  system: { readonly name: string; readonly title: string },
+  system: NamedSystem<Port>,
   { params, observe, decide, form, isPriced, ...verb }: SystemChange<Port, P, F>,
 ): AnyAction {
   const action = defineChange({
@@ -54,8 +54,7 @@ export function changeOf<Port, P extends Params, F>(
     observe: async ({ systems, manifests, prices }, args, asking) => {
       const on = chooseInstance(system, systems, args as Chosen);
       if (isRefusal(on)) return on;
-      // The port is what this system's own `open` gave.
-      const facts = await observe(on.port as Port, args as ArgsOf<P>, asking, manifests);
+      const facts = await observe(portFor(system, on, args as Chosen), args as ArgsOf<P>, asking, manifests);
       if (isRefusal(facts)) return facts;
       const priced = isPriced ? prices(on.clusters[0] ?? (args as Chosen).cluster ?? "") : null;
       return { facts, on, priced, isOnly: systems.instances(system.name).length === 1 };
@@ -63,7 +62,7 @@ export function changeOf<Port, P extends Params, F>(
     form: async ({ systems }, args, asking) => {
       const on = chooseInstance(system, systems, args as Chosen);
       if (form === undefined || isRefusal(on)) return null;
-      const made = await form(on.port as Port, args as ArgsOf<P>, asking);
+      const made = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, asking);
       return isRefusal(made) ? made : { ...made, text: `${made.text} --instance ${on.name}` };
     },
     decide: ({ facts, on, priced, isOnly }, args, asking): Draft | Refusal => {

@@ -1,5 +1,7 @@
 // Which of a system's servers a command means: the named one, else the one of the cluster, else the only one.
+
 import type { SystemPlace } from "../../core/action.ts";
+import { type ClusterView, viewOf } from "../../core/cluster-scope.ts";
 import { nearest } from "../../core/nearest.ts";
 import { clusterIn, flag, type Param, type Target } from "../../core/params.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
@@ -21,12 +23,29 @@ export function instanceParams(title: string): Readonly<Record<"cluster" | "inst
   };
 }
 
+const clusterMeant = ({ cluster, target }: Chosen): string | undefined =>
+  (target === undefined ? null : clusterIn(target)) ?? cluster;
+
+export interface NamedSystem<Port> {
+  readonly name: string;
+  readonly title: string;
+  readonly inView?: (port: Port, view: ClusterView) => Port;
+}
+
+/** The server's port, narrowed to the cluster of the command. */
+export function portFor<Port>({ inView }: NamedSystem<Port>, on: SystemInstance, chosen: Chosen): Port {
+  // The port is what this system's own `open` gave.
+  const port = on.port as Port;
+  return inView?.(port, viewOf(on.clusterScope, clusterMeant(chosen) ?? null)) ?? port;
+}
+
 export function chooseInstance(
   { name: system, title }: { readonly name: string; readonly title: string },
   systems: Systems,
-  { cluster: named, instance, target }: Chosen,
+  chosen: Chosen,
 ): SystemInstance | Refusal {
-  const cluster = target === undefined ? named : (clusterIn(target) ?? named);
+  const { instance } = chosen;
+  const cluster = clusterMeant(chosen);
   const all = systems.instances(system);
   if (all.length === 0)
     return refuse(

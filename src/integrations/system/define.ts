@@ -2,6 +2,7 @@
 
 import type { AnyAction } from "../../core/action.ts";
 import type { Check } from "../../core/check.ts";
+import type { ClusterScope, ClusterView } from "../../core/cluster-scope.ts";
 import type { Config } from "../../core/config.ts";
 import type { Params } from "../../core/params.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
@@ -20,8 +21,10 @@ import type { Refusal } from "../../core/refusal.ts";
 import type { Setting } from "../../core/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { changeOf, type SystemChange } from "./change.ts";
+import type { Logs } from "./log-search.ts";
 import { readOf, type SystemRead } from "./read.ts";
 import type { StandIn } from "./stand-in.ts";
+import type { Traces } from "./trace-search.ts";
 
 /** One server of a system, wherever the configuration names it. */
 export interface Configured<Settings = undefined> {
@@ -40,6 +43,8 @@ export interface Configured<Settings = undefined> {
   readonly privateAddresses: boolean;
   /** Those that it is about; empty: not known. */
   readonly clusters: readonly string[];
+  /** Absent where its section has no cluster label. */
+  readonly clusterScope?: ClusterScope;
   /** Of this system alone. */
   readonly settings: Settings;
 }
@@ -61,6 +66,10 @@ export interface SystemDefinition<Port, Settings> {
   readonly hasSecretAddress?: true;
   /** Calls nothing. `api` has the address, the credential and the certificates of one server. */
   readonly open: (api: JsonApi, settings: Settings, named?: (variable: string) => string | undefined) => Port;
+  /** The same port, narrowed to a cluster. Its verbs, signals, gauge and pages get this one. */
+  readonly inView?: (port: Port, view: ClusterView) => Port;
+  /** The values that its recent data has for a label. `doctor` compares them with the configuration. */
+  readonly labelValues?: (port: Port, label: string) => Promise<readonly string[] | Refusal>;
   /** null when it answers, takes the credential, and has what the configuration names of it. Changes nothing. */
   readonly examine: (port: Port) => Promise<Refusal | null>;
   /** false where `examine` asks nothing, so that nobody is told that it answers. Absent: true. */
@@ -70,9 +79,9 @@ export interface SystemDefinition<Port, Settings> {
   /** Of one that says who is on call. */
   readonly shifts?: (port: Port) => ShiftSource;
   /** Of one that keeps pods' logs: `search` asks it. */
-  readonly logs?: (port: Port) => LogSearch;
+  readonly logs?: (port: Port) => Logs;
   /** Of one that keeps traces of requests: `traces` asks it. */
-  readonly traces?: (port: Port) => TraceSearch;
+  readonly traces?: (port: Port) => Traces;
   /** Of one that gives the values of a query: a runbook's metric step asks it. */
   readonly gauge?: (port: Port) => Gauge;
   /** Of one that knows how well things are: `diagnose` asks it. */
@@ -106,6 +115,8 @@ export interface AnySystem {
   configured?(config: Config): readonly Configured<unknown>[];
   readonly settings?: Setting;
   open(api: JsonApi, settings: unknown, named?: (variable: string) => string | undefined): unknown;
+  inView?(port: unknown, view: ClusterView): unknown;
+  labelValues?(port: unknown, label: string): Promise<readonly string[] | Refusal>;
   examine(port: unknown): Promise<Refusal | null>;
   isExamined?(port: unknown): boolean;
   effects?(port: unknown): EffectsOf;

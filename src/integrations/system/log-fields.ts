@@ -15,13 +15,15 @@ export const fields = s.object(
   },
   { default: {} },
 );
-export type NamedFields = s.ValueOf<typeof fields>;
+export type NamedFields = s.ValueOf<typeof fields> & { readonly cluster?: string };
 
 export interface Fields {
   readonly namespace: string;
   readonly pod: string;
   /** null: levels are only in the text. */
   readonly level: string | null;
+  /** null: the server has no cluster label. */
+  readonly cluster: string | null;
 }
 
 /** Of Vector and vlagent, Fluent Bit, Filebeat, OpenTelemetry, Alloy and Promtail. */
@@ -58,10 +60,11 @@ export function fieldsAmong(title: string, known: ReadonlySet<string>, named: Na
   const [namespace, pod] = [find("namespace"), find("pod")];
   if (namespace === null) return noField(title, "no field that says a line's namespace", "namespace");
   if (pod === null) return noField(title, "no field that says a line's pod", "pod");
-  return { namespace, pod, level: find("level") };
+  return { namespace, pod, level: find("level"), cluster: named.cluster ?? null };
 }
 
 function noField(title: string, lacks: string, setting: string): Refusal {
-  const hint = `The admin of the bot names the right one in the configuration, as fields.${setting}.`;
+  const key = setting === "cluster" ? "clusterLabel" : `fields.${setting}`;
+  const hint = `The admin of the bot names the right one in the configuration, as ${key}.`;
   return refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint);
 }

@@ -1,6 +1,7 @@
 // Every outside system that the configuration names, opened: its address, credential and certificates in one place.
 
 import { readFileSync } from "node:fs";
+import { emptyScope, viewOf } from "../../core/cluster-scope.ts";
 import type { Config } from "../../core/config.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { BrokerAddress, OpenBroker } from "../../core/ports/broker.ts";
@@ -17,6 +18,7 @@ import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
+import { portsByCluster } from "./by-cluster.ts";
 import type { AnySystem, Configured } from "./define.ts";
 import { isOverNats, type ListedSystem } from "./over-nats.ts";
 import { serversOf } from "./section.ts";
@@ -92,8 +94,11 @@ export function openInstance(
 ): OpenedInstance {
   const { name, title, called, clusters, url } = configured;
   const { port, ...closing } = portOf(system, configured, { named, openBroker });
+  const { clusterScope = { ...emptyScope, clusters, known: clusters } } = configured;
+  const portIn = (cluster: string | null) => system.inView?.(port, viewOf(clusterScope, cluster)) ?? port;
   return {
     ...{ system: system.name, name, title, called, clusters, port, ...closing },
+    clusterScope,
     key: name === system.name ? name : `${system.name}/${name}`,
     effects: system.effects === undefined ? null : { ...system.effects(port), identity: url, clusters },
     examine: () => system.examine(port),
@@ -102,9 +107,7 @@ export function openInstance(
     members: system.members?.(port) ?? null,
     logs: system.logs?.(port) ?? null,
     traces: system.traces?.(port) ?? null,
-    gauge: system.gauge?.(port) ?? null,
-    signals: system.signals?.(port) ?? null,
-    pages: system.pages?.(port) ?? null,
+    ...portsByCluster(system, portIn),
     marks: system.marks?.(port) ?? null,
     ...(system.pipelines && { pipelines: system.pipelines(port) }),
     ...(system.engine && { engine: system.engine(port) }),

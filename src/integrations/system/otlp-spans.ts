@@ -1,25 +1,29 @@
 // Spans in OpenTelemetry's JSON. Source: opentelemetry.io/docs/specs/otlp, “JSON Protobuf Encoding”.
 import { at, type Json, listAt, textAt } from "../../core/json.ts";
-import { type KeptSpan, namespaceKey } from "./trace-spans.ts";
+import type { KeptSpan } from "./trace-spans.ts";
 
 /** `resourceSpans`: the list of that name. */
 export function spansIn(resourceSpans: readonly Json[]): readonly KeptSpan[] {
   return resourceSpans.flatMap((resource) => {
-    const attributes = listAt(resource, "resource", "attributes");
-    const given = (key: string): string =>
-      textAt(
-        attributes.find((one) => textAt(one, "key") === key),
-        "value",
-        "stringValue",
-      );
-    const whose = { service: given("service.name"), namespace: given(namespaceKey) };
+    const attribute = attributesOf(at(resource, "resource"));
+    const whose = { service: attribute("service.name"), attribute };
     return listAt(resource, "scopeSpans").flatMap((scope) =>
       listAt(scope, "spans").map((span) => ({ ...spanOf(span), ...whose })),
     );
   });
 }
 
-function spanOf(span: Json): Omit<KeptSpan, "service" | "namespace"> {
+export function attributesOf(owner: Json | undefined): KeptSpan["attribute"] {
+  const attributes = listAt(owner, "attributes");
+  return (key) =>
+    textAt(
+      attributes.find((one) => textAt(one, "key") === key),
+      "value",
+      "stringValue",
+    );
+}
+
+function spanOf(span: Json): Omit<KeptSpan, "service" | "attribute"> {
   const [start, end] = [nanosecondsAt(span, "startTimeUnixNano"), nanosecondsAt(span, "endTimeUnixNano")];
   return {
     ...{ traceId: textAt(span, "traceId"), id: textAt(span, "spanId"), parentId: textAt(span, "parentSpanId") },

@@ -7,7 +7,7 @@ import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ReadTraits } from "../../core/verb-traits.ts";
 import { waitingFor } from "../../core/waiting.ts";
-import { type Chosen, chooseInstance, instanceParams, placesOfInstance } from "./choose.ts";
+import { type Chosen, chooseInstance, instanceParams, type NamedSystem, placesOfInstance, portFor } from "./choose.ts";
 
 export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly name: string;
@@ -20,7 +20,7 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
 }
 
 export function readOf<Port, P extends Params, F>(
-  system: { readonly name: string; readonly title: string },
+  system: NamedSystem<Port>,
   { params, observe, answer, ...described }: SystemRead<Port, P, F>,
 ): AnyAction {
   const choose = (systems: Systems, args: Chosen) => chooseInstance(system, systems, args);
@@ -35,8 +35,8 @@ export function readOf<Port, P extends Params, F>(
     observe: async ({ systems }, args, asking): Promise<{ facts: F; on: SystemInstance } | Refusal> => {
       const on = choose(systems, args as Chosen);
       if (isRefusal(on)) return on;
-      // The port is what this system's own `open` gave.
-      const facts = await waitingFor(on.title, observe(on.port as Port, args as ArgsOf<P>, asking));
+      const port = portFor(system, on, args as Chosen);
+      const facts = await waitingFor(on.title, observe(port, args as ArgsOf<P>, asking));
       return isRefusal(facts) ? facts : { facts, on };
     },
     answer: ({ facts, on }, args) => answer(facts, args as ArgsOf<P>, on),

@@ -9,6 +9,9 @@ export interface SampleLine {
   readonly text: string;
 }
 
+/** The value of the field or attribute `cluster` in all sample lines and spans. */
+export const sampleCluster = "prod-eu-1";
+
 const minuteMs = 60_000;
 /** So many minutes before the end. */
 const begins = 60;

@@ -1,4 +1,5 @@
 // A sample span in OpenTelemetry's JSON, for the stand-ins of systems that answer in it.
+import { sampleCluster } from "./sample-logs.ts";
 import type { SampleSpan } from "./sample-traces.ts";
 
 /** How a server writes what differs from one to the other. */
@@ -7,16 +8,20 @@ export interface OtlpWriting {
   readonly failed: unknown;
 }
 
+export function sampleAttributes({ service, namespace }: SampleSpan): readonly { readonly key: string }[] {
+  const all = { "service.name": service, "k8s.namespace.name": namespace, cluster: sampleCluster };
+  return Object.entries(all).map(([key, stringValue]) => ({ key, value: { stringValue } }));
+}
+
 export function resourceSpansOf(span: SampleSpan, { id, failed }: OtlpWriting): unknown {
-  const { service, namespace, name, startMs, ms, hasFailed } = span;
-  const attributes = Object.entries({ "service.name": service, "k8s.namespace.name": namespace });
+  const { name, startMs, ms, hasFailed } = span;
   const written = {
     ...{ traceId: id(span.traceId), spanId: id(span.id), parentSpanId: id(span.parentId), name },
     ...{ startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: `${startMs + ms}000000` },
     status: hasFailed ? { code: failed } : {},
   };
   return {
-    resource: { attributes: attributes.map(([key, stringValue]) => ({ key, value: { stringValue } })) },
+    resource: { attributes: sampleAttributes(span) },
     scopeSpans: [{ spans: [written] }],
   };
 }

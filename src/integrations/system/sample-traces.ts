@@ -1,4 +1,5 @@
 // Made-up traces of the sample shop, for stand-ins: one each minute until the end of the time that is asked about.
+import { sampleCluster } from "./sample-logs.ts";
 import type { StandInCall } from "./stand-in.ts";
 
 export interface SampleSpan {
@@ -19,6 +20,7 @@ export interface AskedTraces {
   /** "" is any. */
   readonly operation: string;
   readonly namespace: string;
+  readonly cluster: string;
   readonly leastMs: number;
   /** null: either. */
   readonly hasFailed: boolean | null;
@@ -88,8 +90,12 @@ export function sampleTraces({
 
 type SpanAsked = Omit<AskedTraces, "fromMs" | "untilMs" | "most">;
 
-export function isLike(span: SampleSpan, { service, namespace, operation, leastMs, hasFailed }: SpanAsked): boolean {
+export function isLike(
+  span: SampleSpan,
+  { service, namespace, cluster, operation, leastMs, hasFailed }: SpanAsked,
+): boolean {
   return (
+    sampleCluster === (cluster || sampleCluster) &&
     span.service === service &&
     span.name === (operation || span.name) &&
     span.namespace === (namespace || span.namespace) &&

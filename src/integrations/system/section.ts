@@ -1,4 +1,5 @@
 // A system's section of the configuration: a list of its servers, each with what all servers have and what is the system's own.
+import { clusterFieldKeys, clusterLabelKeys, scopeOf } from "../../core/cluster-settings.ts";
 import type { Config } from "../../core/config.ts";
 import { isJsonObject, type Json, listAt, textAt } from "../../core/json.ts";
 import * as s from "../../core/settings.ts";
@@ -42,9 +43,23 @@ const natsServer = s.object("One NATS server.", ["url"], {
     examples: ["countersign"],
   }),
 });
-const serverOf = (system: Sectioned) => (isOverNats(system) ? natsServer : server);
 
-type Sectioned = Pick<AnySystem, "name" | "title" | "settings" | "effects">;
+type Sectioned = Pick<
+  AnySystem,
+  "name" | "title" | "settings" | "effects" | "logs" | "traces" | "gauge" | "signals" | "pages"
+>;
+
+const withLabel = s.object("One server.", ["url"], { ...common, ...clusterLabelKeys });
+const withField = s.object("One server.", ["url"], { ...common, ...clusterFieldKeys });
+
+/** Every system that holds data about places in clusters gets the cluster label. */
+function serverOf(system: Sectioned) {
+  if (isOverNats(system)) return natsServer;
+  if ((system.logs ?? system.traces) !== undefined) return withField;
+  return (system.gauge ?? system.signals ?? system.pages) === undefined ? server : withLabel;
+}
+
+export const takesClusterLabel = (system: Sectioned): boolean => "clusterLabel" in serverOf(system).properties;
 
 /** Its changes need approval where changes are made there. */
 export function sectionOf(system: Sectioned): s.Section {
@@ -66,7 +81,12 @@ export function serversOf(system: Sectioned, { file, clusters }: Config): readon
     const { allowPrivateNetwork, tokenEnv = null, caFile = null, ...read } = s.readSetting(serverOf(system), written);
     const called = read.name ?? system.name;
     const title = called === system.name ? system.title : `${system.title} ${called}`;
-    const lost = read.clusters.find((one) => !clusters.some((cluster) => cluster.name === one));
+    const clusterScope = scopeOf(
+      read,
+      clusters.map((cluster) => cluster.name),
+    );
+    const named = [...read.clusters, ...Object.values(clusterScope.aliases)];
+    const lost = named.find((one) => !clusterScope.known.includes(one));
     if (lost !== undefined) throw new Error(`${title} is about the cluster “${lost}”, which is not configured.`);
     const settings = system.settings === undefined ? undefined : s.readSetting(system.settings, written);
     return {
@@ -77,6 +97,7 @@ export function serversOf(system: Sectioned, { file, clusters }: Config): readon
       tokenEnv,
       caFile,
       privateAddresses: allowPrivateNetwork,
+      clusterScope,
       settings,
     };
   });

@@ -3,9 +3,11 @@ import type { Kept } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, SoughtTraces, TraceSearch } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
-import { type KeptSpan, type Trace, tracesOf } from "./trace-spans.ts";
+import { isReadable, type KeptSpan, namespaceKey, type Trace, tracesOf } from "./trace-spans.ts";
 
 export interface WantedTraces extends SoughtTraces {
+  /** The attributes that a span of the service must have: its namespace and its cluster. */
+  readonly attributes: Readonly<Record<string, string>>;
   /** Only those in which a span of the service took so long; 0: any. */
   readonly leastMs: number;
   /** Only those in which a span of the service failed. */
@@ -16,6 +18,8 @@ export interface WantedTraces extends SoughtTraces {
 
 /** One trace system: it writes the query. */
 export interface TraceSystem {
+  /** For people. */
+  readonly title: string;
   services(): Promise<readonly string[] | Refusal>;
   /** All that it gives of the traces; it may give some that do not fit. */
   search(wanted: WantedTraces): Promise<Kept<readonly KeptSpan[]> | Refusal>;
@@ -35,8 +39,16 @@ interface Read extends Kept<readonly Trace[]> {
   readonly isAll: boolean;
 }
 
-export function tracesIn(system: TraceSystem): TraceSearch {
+/** Only `tracesIn` can make one, so no system goes without its checks. */
+const checked: unique symbol = Symbol("checked");
+
+export interface Traces extends TraceSearch {
+  readonly [checked]: true;
+}
+
+export function tracesIn(system: TraceSystem): Traces {
   return {
+    [checked]: true,
     services: () => system.services(),
     async find(given, most) {
       const { service, operation, namespace } = given;
@@ -70,6 +82,7 @@ async function sorted(
     for (const says of isRefusal(whole) ? [whole.message] : whole.warnings) warnings.add(says);
     const isGiven = !isRefusal(whole) && whole.found.length > 0;
     const traces = isGiven ? tracesOf(whole.found, sought) : [trace];
+    if (traces.length === 0) warnings.add(leftOutWarning(system, sought));
     return traces.map((one) => ({ ...one, page: system.page(one) }));
   };
   const first = async (traces: readonly Trace[]): Promise<readonly FoundTrace[]> =>
@@ -101,8 +114,26 @@ async function slowest(system: TraceSystem, sought: SoughtTraces, most: number):
   return answer(false);
 }
 
+type Search = Omit<WantedTraces, "most" | "attributes">;
+
+/** Jaeger and Zipkin take one value for an attribute, so each value of the cluster label has its own search. */
+async function read(system: TraceSystem, search: Search): Promise<Read | Refusal> {
+  const { namespace, cluster } = search;
+  const inNamespace = namespace === null ? {} : { [namespaceKey]: namespace };
+  const each = cluster?.values.map((value) => ({ ...inNamespace, [cluster.label]: value })) ?? [inNamespace];
+  const answers = await Promise.all(each.map((attributes) => readOnce(system, { ...search, attributes })));
+  const reads = answers.flatMap((one) => (isRefusal(one) ? [] : [one]));
+  return (
+    answers.find((one) => isRefusal(one)) ?? {
+      found: reads.flatMap(({ found }) => found),
+      warnings: reads.flatMap(({ warnings }) => warnings),
+      isAll: reads.every(({ isAll }) => isAll),
+    }
+  );
+}
+
 /** Traces can be so long that not all of them come: fewer then do, down to the newest alone. */
-async function read(system: TraceSystem, wanted: Omit<WantedTraces, "most">): Promise<Read | Refusal> {
+async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "most">): Promise<Read | Refusal> {
   for (let most = searchMost; ; most = Math.ceil(most / 10)) {
     const answer = await system.search({ ...wanted, most });
     if (isRefusal(answer)) {
@@ -110,6 +141,13 @@ async function read(system: TraceSystem, wanted: Omit<WantedTraces, "most">): Pr
       return answer;
     }
     const given = new Set(answer.found.map(({ traceId }) => traceId)).size;
-    return { found: tracesOf(answer.found, wanted), warnings: answer.warnings, isAll: given < most };
+    const own = new Set(answer.found.filter((span) => isReadable(span, wanted)).map(({ traceId }) => traceId)).size;
+    const warnings = [...answer.warnings, ...(own < given ? [leftOutWarning(system, wanted)] : [])];
+    return { found: tracesOf(answer.found, wanted), warnings, isAll: given < most };
   }
+}
+
+function leftOutWarning({ title }: TraceSystem, { namespace, cluster }: SoughtTraces): string {
+  const place = [...(namespace === null ? [] : ["namespace"]), ...(cluster === null ? [] : ["cluster"])].join(" or ");
+  return `Some traces were left out: ${title} sent traces of another ${place}, or traces that name none.`;
 }

@@ -6,8 +6,8 @@ export interface KeptSpan extends Span {
   readonly traceId: string;
   readonly id: string;
   readonly parentId: string;
-  /** "" where it does not say so. */
-  readonly namespace: string;
+  /** One of its attributes or tags, as the server sent it; "" where it has none. Never copied from the query. */
+  readonly attribute: (key: string) => string;
 }
 
 export type Trace = Omit<FoundTrace, "page">;
@@ -15,11 +15,17 @@ export type Trace = Omit<FoundTrace, "page">;
 /** The attribute or tag that says whose a span is. */
 export const namespaceKey = "k8s.namespace.name";
 
-type Wanted = Pick<SoughtTraces, "service" | "operation" | "namespace">;
+type Wanted = Pick<SoughtTraces, "service" | "operation" | "namespace" | "cluster">;
 
-/** Spans of other namespaces are not looked at, whatever the server gave. */
-export function tracesOf(spans: readonly KeptSpan[], { service, operation, namespace }: Wanted): readonly Trace[] {
-  const readable = spans.filter((span) => namespace === null || span.namespace === namespace);
+export function isReadable({ attribute }: KeptSpan, { namespace, cluster }: Wanted): boolean {
+  const isInCluster = cluster?.values.includes(attribute(cluster.label)) ?? true;
+  return isInCluster && (namespace === null || attribute(namespaceKey) === namespace);
+}
+
+/** Spans of other namespaces and clusters are not looked at, whatever the server gave. */
+export function tracesOf(spans: readonly KeptSpan[], wanted: Wanted): readonly Trace[] {
+  const { service, operation } = wanted;
+  const readable = spans.filter((span) => isReadable(span, wanted));
   return [...Map.groupBy(readable, ({ traceId }) => traceId)].flatMap(([id, all]) => {
     const own = all.filter((span) => span.service === service && span.name === (operation ?? span.name));
     const span = longest(own.filter(({ hasFailed }) => hasFailed)) ?? longest(own);

@@ -1,6 +1,5 @@
 // What is sought, in TraceQL. Source: grafana.com/docs/tempo/latest/traceql.
 import type { WantedTraces } from "../system/trace-search.ts";
-import { namespaceKey } from "../system/trace-spans.ts";
 
 /** In quotes a text is nothing but text; no other escapes are known there, and no line may end. */
 const quoted = (text: string): string =>
@@ -10,11 +9,11 @@ const quoted = (text: string): string =>
     .replaceAll(/[\\"]/g, "\\$&")}"`;
 
 /** All of it is asked of one span. Those that failed are asked for apart: the answer does not tell them. */
-export function queryOf({ service, operation, namespace, leastMs, isFailed }: WantedTraces): string {
+export function queryOf({ service, operation, attributes, leastMs, isFailed }: WantedTraces): string {
   const conditions = [
     `resource.service.name=${quoted(service)}`,
     ...(operation === null ? [] : [`name=${quoted(operation)}`]),
-    ...(namespace === null ? [] : [`resource.${namespaceKey}=${quoted(namespace)}`]),
+    ...Object.entries(attributes).map(([key, value]) => `resource.${key}=${quoted(value)}`),
     isFailed ? "status=error" : "status!=error",
     ...(leastMs === 0 ? [] : [`duration>=${Math.floor(leastMs * 1_000)}us`]),
   ];

@@ -1,5 +1,5 @@
 // A Tempo with the sample shop's traces. It reads so much of TraceQL as the bot writes.
-import { resourceSpansOf } from "../system/sample-otlp.ts";
+import { resourceSpansOf, sampleAttributes } from "../system/sample-otlp.ts";
 import { isLike, type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
@@ -23,13 +23,14 @@ function answer({ path, query, trouble }: StandInCall): StandInAnswer {
   const asked = {
     ...{ service: given("resource.service.name="), operation: given("name=") },
     ...{ namespace: given("resource.k8s.namespace.name="), hasFailed: conditions.has("status=") },
+    cluster: given("resource.cluster="),
     leastMs: Number.parseInt(given("duration>=") || "0", 10) / 1_000,
   };
   const traces = tracesLike({ ...asked, trouble, fromMs, untilMs, most: Number(query.get("limit") ?? 20) }).map(
     (trace) => {
       const traceID = (trace[0]?.traceId ?? "").replace(/^0+/, "");
       found.set(traceID, trace);
-      const spans = trace.filter((span) => isLike(span, asked)).map(hitOf);
+      const spans = trace.filter((span) => isLike(span, asked)).map((span) => hitOf(span, conditions));
       return { traceID, spanSets: [{ spans, matched: spans.length }] };
     },
   );
@@ -46,8 +47,12 @@ function conditionsIn(query: string): ReadonlyMap<string, string> | null {
   return new Map([...all].map(([, name = "", text, word = ""]) => [name, text?.replaceAll(/\\(.)/g, "$1") ?? word]));
 }
 
-const hitOf = ({ id, startMs, ms }: SampleSpan): unknown => ({
-  ...{ spanID: id, startTimeUnixNano: `${startMs}000000`, durationNanos: `${ms}000000` },
+/** With the attributes that the query names, and no others. */
+const hitOf = (span: SampleSpan, conditions: ReadonlyMap<string, string>): unknown => ({
+  spanID: span.id,
+  startTimeUnixNano: `${span.startMs}000000`,
+  durationNanos: `${span.ms}000000`,
+  attributes: sampleAttributes(span).filter(({ key }) => conditions.has(`resource.${key}=`)),
 });
 
 function traceOf(spans: readonly SampleSpan[]): StandInAnswer {

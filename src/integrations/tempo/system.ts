@@ -1,13 +1,12 @@
 // Tempo as the bot knows it. Source: grafana.com/docs/tempo/latest/api_docs and its “TraceQL”.
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
-import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as s from "../../core/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { msAt, spansIn } from "../system/otlp-spans.ts";
+import { attributesOf, msAt, spansIn } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { type TraceSystem, tracesIn, type WantedTraces } from "../system/trace-search.ts";
+import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
 import type { KeptSpan, Trace } from "../system/trace-spans.ts";
 import { queryOf } from "./query.ts";
 
@@ -26,7 +25,7 @@ const settings = s.object("Its own settings.", [], {
 });
 type Settings = s.ValueOf<typeof settings>;
 
-export const system = defineSystem<TraceSearch, Settings>({
+export const system = defineSystem<Traces, Settings>({
   name: "tempo",
   title: "Tempo",
   settings,
@@ -47,6 +46,7 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
   const read = async (path: string, query = {}): Promise<Json | Refusal> =>
     (await api.read(`/api/${path}`, { query, headers })) ?? api.says("its address has no API of Tempo");
   return {
+    title: api.system,
     async services() {
       const names = await read("v2/search/tag/resource.service.name/values");
       return isRefusal(names) ? names : listAt(names, "tagValues").map((one) => textAt(one, "value"));
@@ -84,14 +84,15 @@ function leftOut(answer: Json, title: string): readonly string[] {
   return done < total ? [`${title} searched only ${done} of ${total} parts, so traces may be missing.`] : [];
 }
 
-/** What it says of a span is only what was asked for. */
-function hitsOf(trace: Json, { service, operation, namespace, isFailed }: WantedTraces): readonly KeptSpan[] {
+/** A span comes with the attributes that the query names. Source: grafana/tempo, pkg/traceql/engine.go, asTraceSearchMetadata. */
+function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): readonly KeptSpan[] {
   return listAt(trace, "spanSets").flatMap((set) =>
     listAt(set, "spans").map((span) => ({
       ...{ traceId: textAt(trace, "traceID"), id: textAt(span, "spanID"), parentId: "", service },
       name: operation ?? textAt(span, "name"),
       ...{ startMs: msAt(span, "startTimeUnixNano"), tookMs: msAt(span, "durationNanos") },
-      ...{ hasFailed: isFailed, namespace: namespace ?? "" },
+      hasFailed: isFailed,
+      attribute: attributesOf(span),
     })),
   );
 }

@@ -20,6 +20,10 @@ export function filterOf({ text, level, pods }: Sought, fields: Fields): string 
 const inText = (words: readonly string[]): string => `(${words.map((word) => `_msg:${word}`).join(" or ")})`;
 
 /** The server adds this to whatever the query is. */
-export function confined({ namespace }: Sought, fields: Fields): Readonly<Record<string, string>> {
-  return namespace === null ? {} : { extra_filters: JSON.stringify({ [fields.namespace]: namespace }) };
+export function confined({ namespace, cluster }: Sought, fields: Fields): Readonly<Record<string, string>> {
+  const filters = {
+    ...(namespace === null ? {} : { [fields.namespace]: namespace }),
+    ...(cluster === null ? {} : { [cluster.label]: cluster.values }),
+  };
+  return Object.keys(filters).length === 0 ? {} : { extra_filters: JSON.stringify(filters) };
 }

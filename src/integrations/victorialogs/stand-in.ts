@@ -1,5 +1,5 @@
 // A VictoriaLogs that keeps the last hour of the sample shop's logs, as Vector sends them.
-import { type SampleLine, sampleLines } from "../system/sample-logs.ts";
+import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import { type Row, readQuery } from "./stand-in-query.ts";
 
@@ -11,6 +11,7 @@ const minuteMs = 60_000;
 export const rowOf = ({ atMs, text, level, namespace, pod }: SampleLine): Row => ({
   ...{ _time: new Date(atMs).toISOString(), _msg: text, level },
   ...{ "kubernetes.pod_namespace": namespace, "kubernetes.pod_name": pod },
+  cluster: sampleCluster,
 });
 
 function answer({ path, query, trouble }: StandInCall): StandInAnswer {
@@ -24,15 +25,18 @@ function answer({ path, query, trouble }: StandInCall): StandInAnswer {
   if (from === undefined || until === undefined || !(from < until)) return { status: 400, text: "cannot parse start" };
   try {
     const { fits, pipes } = readQuery(query.get("query") ?? "");
-    const extra = Object.entries(JSON.parse(query.get("extra_filters") ?? "{}") as Row);
+    const extra = Object.entries(JSON.parse(query.get("extra_filters") ?? "{}") as Record<string, string | string[]>);
     const rows = sampleLines(until, trouble)
       .filter(({ atMs }) => atMs >= from && atMs < until)
       .map(rowOf)
-      .filter((row) => extra.every(([name, value]) => (row[name] ?? "") === value) && fits(row));
-    if (path.endsWith("hits")) return { status: 200, body: { hits: rows.length === 0 ? [] : [hitsOf(rows)] } };
-    const top = pipes.map((pipe) => /^top (\d+) by/.exec(pipe)?.[1]).find((most) => most !== undefined);
+      .filter((row) => extra.every(([name, value]) => [value].flat().includes(row[name] ?? "")) && fits(row));
+    if (path.endsWith("hits"))
+      return { status: 200, body: { hits: groupsOf(rows, query.getAll("field")).map(hitsOf) } };
+    const [, top, by = ""] = pipes.map((pipe) => /^top (\d+) by \((.*)\)/.exec(pipe)).find((one) => one !== null) ?? [];
     const limit = Number(query.get("limit") ?? rows.length);
-    return lines(top === undefined ? rows.toReversed().slice(0, limit) : topOf(rows, Number(top)));
+    return lines(
+      top === undefined ? rows.toReversed().slice(0, limit) : topOf(rows, Number(top), by.match(/[\w.@/-]+/g) ?? []),
+    );
   } catch (error) {
     return { status: 400, text: error instanceof Error ? error.message : "" };
   }
@@ -42,18 +46,29 @@ const lines = (rows: readonly unknown[]): StandInAnswer => ({
   ...{ status: 200, text: rows.map((row) => `${JSON.stringify(row)}\n`).join("") },
 });
 
-function hitsOf(rows: readonly Row[]): unknown {
+interface Group {
+  readonly fields: Row;
+  readonly rows: readonly Row[];
+}
+
+function groupsOf(all: readonly Row[], by: readonly string[]): readonly Group[] {
+  const fieldsOf = (row: Row = {}): Row => Object.fromEntries(by.map((name) => [name, row[name] ?? ""]));
+  const groups = Map.groupBy(all, (row) => JSON.stringify(fieldsOf(row)));
+  return [...groups.values()].map((rows) => ({ fields: fieldsOf(rows[0]), rows }));
+}
+
+function hitsOf({ fields, rows }: Group): unknown {
   const minutes = Map.groupBy(rows, ({ _time = "" }) => Math.floor(Date.parse(_time) / minuteMs) * minuteMs);
   return {
-    fields: {},
+    fields,
     timestamps: [...minutes.keys()].map((ms) => new Date(ms).toISOString()),
     values: [...minutes.values()].map(({ length }) => length),
     total: rows.length,
   };
 }
 
-function topOf(rows: readonly Row[], most: number): readonly Row[] {
-  const groups = Map.groupBy(rows, ({ _msg = "" }) => _msg.replaceAll(/\b\d+/g, "<N>"));
-  const counted = [...groups].map(([_msg, { length }]) => ({ _msg, hits: String(length) }));
+function topOf(all: readonly Row[], most: number, by: readonly string[]): readonly Row[] {
+  const collapsed = all.map((row) => ({ ...row, _msg: (row._msg ?? "").replaceAll(/\b\d+/g, "<N>") }));
+  const counted = groupsOf(collapsed, by).map(({ fields, rows }) => ({ ...fields, hits: String(rows.length) }));
   return counted.toSorted((a, b) => Number(b.hits) - Number(a.hits)).slice(0, most);
 }

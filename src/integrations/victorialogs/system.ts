@@ -1,4 +1,5 @@
 // VictoriaLogs as the bot knows it. Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
+
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
 import type { Kept, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -6,7 +7,8 @@ import * as s from "../../core/settings.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
-import { byMinute, type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
+import { originFields, originOf } from "../system/log-origin.ts";
+import { type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
 import { confined, filterOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -30,18 +32,14 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
 /** Less than the client waits for the whole answer. */
 const timeout = "7s";
 
+type Query = NonNullable<JsonAsk["query"]>;
+
 function searching(api: JsonApi, tenant = "0:0"): LogSystem {
   const [accountid = "", projectid = ""] = tenant.split(":");
-  const read = (path: string, query: Readonly<Record<string, string>>) =>
+  const read = (path: string, query: Query) =>
     rowsOf(api, { method: "GET", path: `/select/logsql/${path}`, query, headers: { accountid, projectid } });
   /** Every call has a time range: without one the server reads all that it keeps. */
-  const ask = (
-    path: string,
-    query: string,
-    sought: Sought,
-    found: Fields,
-    more: Readonly<Record<string, string>> = {},
-  ) =>
+  const ask = (path: string, query: string, sought: Sought, found: Fields, more: Query = {}) =>
     read(path, {
       ...{ query, timeout, ...confined(sought, found), ...more },
       ...{ start: new Date(sought.fromMs).toISOString(), end: new Date(sought.untilMs).toISOString() },
@@ -59,30 +57,48 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
       return [];
     },
     async lines(sought, found, most) {
-      const wanted = ["_time", "_msg", found.namespace, found.pod].map((name) => JSON.stringify(name));
+      const wanted = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(sought, found)]);
       const query = `${filterOf(sought, found)} | fields ${wanted}`;
       const rows = await ask("query", query, sought, found, { limit: String(most) });
       if (isRefusal(rows)) return rows;
       const lines = rows.map((row) => ({
         ...{ atMs: Date.parse(textAt(row, "_time")), text: textAt(row, "_msg") },
-        ...{ namespace: textAt(row, found.namespace), pod: textAt(row, found.pod) },
+        ...originOf((field) => textAt(row, field), found),
+        pod: textAt(row, found.pod),
       }));
       return whole(lines.toSorted((a, b) => b.atMs - a.atMs));
     },
     async perMinute(sought, found) {
-      const rows = await ask("hits", filterOf(sought, found), sought, found, { step: "1m" });
+      const rows = await ask("hits", filterOf(sought, found), sought, found, {
+        step: "1m",
+        field: originFields(sought, found),
+      });
       if (isRefusal(rows)) return rows;
-      const counts = rows.flatMap((row) => listAt(row, "hits")).flatMap(countsOf);
-      return whole(byMinute(sought, counts));
+      const groups = rows
+        .flatMap((row) => listAt(row, "hits"))
+        .map((series) => ({
+          origins: [originOf((field) => textAt(series, "fields", field), found)],
+          counts: countsOf(series),
+        }));
+      return whole(groups);
     },
     async patterns(sought, found, most) {
-      const query = `${filterOf(sought, found)} | collapse_nums prettify | top ${most} by (_msg)`;
+      const by = ["_msg", ...quotedFields(originFields(sought, found))];
+      const query = `${filterOf(sought, found)} | collapse_nums prettify | top ${most} by (${by})`;
       const rows = await ask("query", query, sought, found);
       if (isRefusal(rows)) return rows;
-      return whole(rows.map((row) => ({ count: Number(textAt(row, "hits")), text: textAt(row, "_msg") })));
+      const patterns = rows.map((row) => ({
+        ...originOf((field) => textAt(row, field), found),
+        count: Number(textAt(row, "hits")),
+        text: textAt(row, "_msg"),
+      }));
+      return whole(patterns);
     },
   };
 }
+
+const quotedFields = (names: readonly string[]): readonly string[] =>
+  [...new Set(names)].map((name) => JSON.stringify(name));
 
 /** It answers with all or with an error. */
 const whole = <T>(found: T): Kept<T> => ({ found, warnings: [] });

@@ -1,4 +1,5 @@
 // A Zipkin with the sample shop's traces.
+import { sampleCluster } from "../system/sample-logs.ts";
 import { type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
@@ -10,7 +11,7 @@ export function zipkinSpan(span: SampleSpan): Readonly<Record<string, unknown>> 
   return {
     ...{ traceId, id, ...(parentId === "" ? {} : { parentId }), name: name.toLowerCase() },
     ...{ timestamp: startMs * 1_000, duration: ms * 1_000, localEndpoint: { serviceName: service } },
-    tags: { "k8s.namespace.name": namespace, ...(hasFailed ? { error: "" } : {}) },
+    tags: { "k8s.namespace.name": namespace, cluster: sampleCluster, ...(hasFailed ? { error: "" } : {}) },
   };
 }
 
@@ -29,6 +30,7 @@ function answer({ path, query, trouble }: StandInCall): StandInAnswer {
     ...{ service: (query.get("serviceName") ?? "").toLowerCase(), operation: "", untilMs, most: Number.MAX_VALUE },
     ...{ fromMs: untilMs - lookback, leastMs: least / 1_000, hasFailed: tags.has("error") ? true : null },
     namespace: tags.get("k8s.namespace.name") ?? "",
+    cluster: tags.get("cluster") ?? "",
     trouble,
   }).filter((trace) => trace.some(({ name }) => name.toLowerCase() === (operation || name).toLowerCase()));
   return { status: 200, body: found.slice(0, most).map((trace) => trace.map(zipkinSpan)) };

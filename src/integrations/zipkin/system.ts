@@ -1,13 +1,12 @@
 // Zipkin as the bot knows it. Source: zipkin.io/zipkin-api, version 2.
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
-import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as s from "../../core/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { pageAddress } from "../system/trace-page.ts";
-import { type TraceSystem, tracesIn, type WantedTraces } from "../system/trace-search.ts";
-import { type KeptSpan, namespaceKey } from "../system/trace-spans.ts";
+import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
+import type { KeptSpan } from "../system/trace-spans.ts";
 
 const settings = s.object("Its own settings.", [], {
   page: pageAddress("The address of its page for people, where it is not `url`. `/zipkin/traces/ID` is added to it.", {
@@ -15,7 +14,7 @@ const settings = s.object("Its own settings.", [], {
   }),
 });
 
-export const system = defineSystem<TraceSearch, s.ValueOf<typeof settings>>({
+export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
   name: "zipkin",
   title: "Zipkin",
   settings,
@@ -36,6 +35,7 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
     return Array.isArray(read) ? (read as readonly Json[]) : api.unreachable("its answer is not understood");
   };
   return {
+    title: api.system,
     async services() {
       const names = await list("services");
       return isRefusal(names) ? names : names.map(String);
@@ -50,8 +50,8 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
 }
 
 function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, namespace, fromMs, untilMs, leastMs, isFailed, most } = wanted;
-  const tags = [...(isFailed ? ["error"] : []), ...(namespace === null ? [] : [`${namespaceKey}=${namespace}`])];
+  const { service, operation, attributes, fromMs, untilMs, leastMs, isFailed, most } = wanted;
+  const tags = [...(isFailed ? ["error"] : []), ...Object.entries(attributes).map((tag) => tag.join("="))];
   return {
     serviceName: service,
     ...(operation === null ? {} : { spanName: operation }),
@@ -79,7 +79,7 @@ function spansOf(trace: readonly Json[]): readonly KeptSpan[] {
       tookMs: numberAt(span, 0, "duration") / 1_000,
       // The tag alone says so, whatever it holds.
       hasFailed: at(span, "tags", "error") !== undefined,
-      namespace: textAt(span, "tags", namespaceKey),
+      attribute: (key) => textAt(span, "tags", key),
     };
   });
 }

@@ -1,6 +1,8 @@
 // Annotations of changes that ran: each once, whatever Grafana answered, and none before its change is recorded.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { emptyScope } from "../../../src/core/cluster-scope.ts";
 import type { RanChange } from "../../../src/core/ports/change-marks.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import type { Request } from "../../../src/core/request.ts";
@@ -57,7 +59,12 @@ test("Guarantee (execution): Nothing is annotated in Grafana before the change i
   const { api, marks } = await opened(t);
   const clock = manualClock();
   const store = await temporaryStore(t, { clock });
-  const server = { ...{ name: "grafana", key: "grafana", title: "Grafana", clusters: [], port: null }, marks };
+  const clusterScope = { ...emptyScope, aliases: { "dev-eu-1": "dev", stage: "staging" } };
+  const server = {
+    ...{ name: "grafana", key: "grafana", title: "Grafana", clusters: [], port: null },
+    clusterScope,
+    marks,
+  };
   const systems = { instances: () => [], logs: () => [], signals: () => [], pages: () => [], marks: () => [server] };
   const deps = { store, clock, log: silent, systems, effects: { get: () => null } };
   const request = sampleRequest();
@@ -75,6 +82,7 @@ test("Guarantee (execution): Nothing is annotated in Grafana before the change i
   assert.deepEqual(await markChange(deps, job, going), { againAt: clock.now() + 300_000 });
   assert.equal(await markChange(deps, job, going), undefined);
   assert.equal(api.annotations.length, 1);
+  assert.match(JSON.stringify(api.annotations), /^(?!.*"stage").*"dev".*"dev-eu-1"/);
 });
 
 test("an own dashboard for workloads comes before the mixin's; a uid that Grafana does not know is named", async (t) => {
@@ -87,7 +95,7 @@ test("an own dashboard for workloads comes before the mixin's; a uid that Grafan
   const found = own.about(place);
   assert.ok(found !== null);
   assert.equal(
-    own.page(found, place),
+    own.page(found, place, own.view),
     `${api.url}/d/orders?from=1&to=2&var-namespace=shop&var-type=deployment&var-workload=a%26b`,
   );
   api.failNext("GET", { status: 503 });

@@ -1,6 +1,8 @@
 // What `metrics` plots beside the values, and what it says where there are too many.
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { emptyScope } from "../../../src/core/cluster-scope.ts";
 import type { Systems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { metrics } from "../../../src/integrations/prometheus/metrics.ts";
@@ -13,7 +15,9 @@ const api = await serveStandIn({ after }, standIn);
 const usual = portOf({ after }, system, api, standIn);
 
 async function answer(args: object, port: Prometheus = usual) {
-  const systems = { instances: () => [{ name: "one", title: "Prometheus", clusters: [], port }] } as unknown as Systems;
+  const systems = {
+    instances: () => [{ name: "one", title: "Prometheus", clusters: [], clusterScope: emptyScope, port }],
+  } as unknown as Systems;
   const facts = await metrics.observe?.({ systems }, args, asking);
   return isRefusal(facts) ? facts : metrics.answer?.(facts, args, asking);
 }

@@ -21,11 +21,11 @@ kube_pod_container_status_restarts_total{${container}} 3
 `;
 
 /** Its `host:port`. */
-export async function startShop(t: { after(work: () => Promise<void>): void }): Promise<string> {
+export async function startShop(t: { after(work: () => Promise<void>): void }, metrics = text): Promise<string> {
   let looks = 0;
   const server = createServer((_request, response) => {
     looks += 1;
-    response.writeHead(200, { "content-type": "text/plain; version=0.0.4" }).end(text(looks).trimStart());
+    response.writeHead(200, { "content-type": "text/plain; version=0.0.4" }).end(metrics(looks).trimStart());
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(async () => {

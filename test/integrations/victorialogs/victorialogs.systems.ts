@@ -22,7 +22,16 @@ const open = (fields = {}) =>
 logSearchContract("the real VictoriaLogs", async () => ({ logs: open(), untilMs }));
 
 const inTests = (more: Partial<Sought>): Sought => ({
-  ...{ text: "", level: null, namespace: "tests", pods: null, fromMs: untilMs - 3_600_000, untilMs, ...more },
+  ...{
+    text: "",
+    level: null,
+    namespace: "tests",
+    cluster: null,
+    pods: null,
+    fromMs: untilMs - 3_600_000,
+    untilMs,
+    ...more,
+  },
 });
 
 test("whatever a line says, it is found by its own text", async () => {
@@ -45,7 +54,7 @@ test("whatever a line says, it is found by its own text", async () => {
 });
 
 test("where no field has the level, it is looked for in the text", async () => {
-  const fields = { namespace: "kubernetes.pod_namespace", pod: "kubernetes.pod_name", level: null };
+  const fields = { namespace: "kubernetes.pod_namespace", pod: "kubernetes.pod_name", level: null, cluster: null };
   const query = filterOf({ ...inTests({ level: "error" }), text: "required" }, fields);
   const start = new Date(untilMs - 3_600_000).toISOString();
   const answer = await fetch(`${server.url}/select/logsql/query?${new URLSearchParams({ query, start })}`);

@@ -14,7 +14,14 @@ const api = new JsonApi({ system: "Zipkin", base, headers: {}, privateAddresses:
 traceSearchContract("the real Zipkin", async () => ({ traces: system.open(api, {}), untilMs }));
 
 test("a link leads to the page of the trace, and its own words are said", async () => {
-  const sought = { service: "checkout", operation: null, namespace: null, fromMs: untilMs - 600_000, untilMs };
+  const sought = {
+    service: "checkout",
+    operation: null,
+    namespace: null,
+    cluster: null,
+    fromMs: untilMs - 600_000,
+    untilMs,
+  };
   const [trace] = given(await system.open(api, {}).find(sought, 1)).failed;
   assert.equal(trace?.page, `${base}/zipkin/traces/${trace?.id}`);
   assert.equal((await fetch(`${base}/api/v2/trace/${trace?.id}`)).status, 200);
@@ -38,7 +45,7 @@ test("the side that was called is found where both sides of a call share one id"
   ];
   const headers = { "content-type": "application/json" };
   await fetch(`${base}/api/v2/spans`, { method: "POST", headers, body: JSON.stringify(sent) });
-  const sought = { service: "web", operation: null, namespace: null, fromMs: untilMs - 60_000, untilMs };
+  const sought = { service: "web", operation: null, namespace: null, cluster: null, fromMs: untilMs - 60_000, untilMs };
   const [trace] = given(await system.open(api, {}).find(sought, 1)).failed;
   assert.deepEqual([trace?.span.name, trace?.cause.service, trace?.cause.name], ["get /", "cart", "get /cart"]);
 });

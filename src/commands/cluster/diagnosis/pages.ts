@@ -1,4 +1,5 @@
 // Links to pages of outside systems that show the target around the time of the trouble. Nothing is asked for them.
+import { mixedWarning, viewOf } from "../../../core/cluster-scope.ts";
 import type { Part, Text } from "../../../core/message.ts";
 import type { Target } from "../../../core/params.ts";
 import type { PagePlace } from "../../../core/ports/pages.ts";
@@ -22,9 +23,11 @@ export function pagesAbout(
   const time = { fromMs: Math.min(at - hourMs, (since ?? at) - beforeMs), untilMs: at };
   const place = placeOf(target);
   if (place === null) return [];
-  return systems.pages().flatMap(({ pages, title, clusters }) => {
-    const url = clusters.length === 0 || clusters.includes(cluster) ? pages.about({ ...place, ...time }) : null;
-    return url === null ? [] : [{ title, url }];
+  return systems.pages().flatMap(({ pages, title, clusters, clusterScope }) => {
+    const url =
+      clusters.length === 0 || clusters.includes(cluster) ? pages.about({ ...place, ...time, cluster }) : null;
+    const isMixed = mixedWarning(title, viewOf(clusterScope, cluster)) !== null;
+    return url === null ? [] : [{ title: isMixed ? `${title} (choose ${cluster} there)` : title, url }];
   });
 }
 

@@ -1,8 +1,9 @@
 // What outside systems say about a target, each within its time; who does not answer is named.
 
+import { formatUnknownCluster } from "../../../core/cluster-scope.ts";
 import type { Target } from "../../../core/params.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import type { SignalPlace } from "../../../core/ports/signals.ts";
+import type { Signal, SignalPlace } from "../../../core/ports/signals.ts";
 import type { SignalServer } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { waitingFor } from "../../../core/waiting.ts";
@@ -18,6 +19,7 @@ export interface Told {
 const mostMs = 2_500;
 /** What happened before is hardly behind what is wrong now. */
 const backMs = 3_600_000;
+const maxUnknown = 3;
 
 export async function signalsAbout(
   { systems, clock }: Pick<Ports, "systems" | "clock">,
@@ -34,11 +36,27 @@ export async function signalsAbout(
   return { signals: asked.flatMap(({ signals }) => signals), unread: asked.flatMap(({ unread }) => unread) };
 }
 
-async function askOne({ signals, title }: SignalServer, place: SignalPlace, late: Promise<null>): Promise<Told> {
+async function askOne(
+  { signals, title, system }: SignalServer,
+  place: SignalPlace,
+  late: Promise<null>,
+): Promise<Told> {
   const found = await waitingFor(title, Promise.race([signals.about(place), late]));
   if (found === null) return { signals: [], unread: [`${title} did not answer in time.`] };
   if (isRefusal(found)) return { signals: [], unread: [found.message] };
-  return { signals: found.map((one) => ({ ...one, source: title })), unread: [] };
+  const own = found.filter(({ alert }) => alert === undefined || alert.cluster === place.cluster);
+  return { signals: own.map((one) => ({ ...one, source: title })), unread: unknownAlerts(found, place, system) };
+}
+
+/** They may be about the target, so they are named, but they are no evidence. */
+function unknownAlerts(found: readonly Signal[], { workload }: SignalPlace, section: string): readonly string[] {
+  const lines = found.flatMap(({ alert, isSilenced }) => {
+    if (alert?.unknownCluster === undefined || isSilenced) return [];
+    if (workload !== null && (alert.workload ?? workload) !== workload) return [];
+    const why = formatUnknownCluster(alert.unknownCluster, section);
+    return [`Alert ${alert.name} is left out: its cluster is unknown. ${why}`];
+  });
+  return [...new Set(lines)].slice(0, maxUnknown);
 }
 
 function placeOf(target: Target): Pick<SignalPlace, "namespace" | "workload" | "pods"> {

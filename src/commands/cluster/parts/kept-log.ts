@@ -1,5 +1,6 @@
 // What a log system has kept of pods whose log the cluster no longer has.
 
+import { viewOf } from "../../../core/cluster-scope.ts";
 import type { ObjectRef } from "../../../core/kube.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
@@ -20,6 +21,7 @@ export interface KeptLog {
   readonly more: boolean;
   /** For people. */
   readonly server: string;
+  readonly warnings: readonly string[];
 }
 
 export interface Wanted {
@@ -39,17 +41,27 @@ export async function keptLog(
 ): Promise<KeptLog | null> {
   const { cluster, namespace } = object;
   const server = logServerFor(systems, { cluster });
-  if (namespace === null || isRefusal(server) || clustersOf(server, clusters).some((one) => one !== cluster))
-    return null;
+  if (namespace === null || isRefusal(server)) return null;
+  const view = viewOf(server.clusterScope, cluster);
+  if (clustersOf(view, clusters).some((one) => one !== cluster)) return null;
   if (await isClosed(policy, server.system, { object, person })) return null;
-  if ((await whyNoLogs(clusters, server, { person, namespace })) !== null) return null;
-  const sought = { text: "", level: null, namespace, pods: podsOf(object), ...lastly(since, requestedAt) };
+  if ((await whyNoLogs(clusters, view, { person, namespace })) !== null) return null;
+  const sought = {
+    text: "",
+    level: null,
+    namespace,
+    cluster: view.matcher,
+    pods: podsOf(object),
+    ...lastly(since, requestedAt),
+  };
   const found = await waitingFor(server.title, server.logs.lines(sought, most));
-  const lines = isRefusal(found) ? [] : found.found;
+  if (isRefusal(found)) return null;
+  const { found: lines, warnings } = found;
   const [newest] = lines;
   if (newest === undefined) return null;
   const own = lines.filter(({ pod }) => pod === newest.pod);
   return {
+    warnings,
     ...{ pod: newest.pod, others: new Set(lines.map(({ pod }) => pod)).size - 1, server: server.title },
     ...{
       text: own

@@ -1,0 +1,42 @@
+// Checks that an outside system's data can be told apart by cluster.
+import { defaultLabel, labelValues, mixedWarning, viewOf } from "../../core/cluster-scope.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { nothing } from "../../integrations/system/log-search.ts";
+import type { OpenedInstance } from "../../integrations/system/open.ts";
+import type { ListedSystem } from "../../integrations/system/over-nats.ts";
+import { takesClusterLabel } from "../../integrations/system/section.ts";
+import { type Finding, fail, warn } from "./finding.ts";
+
+/** null when the configuration fits what the server holds. */
+export async function checkClusterLabel(system: ListedSystem, opened: OpenedInstance): Promise<Finding | null> {
+  if (!takesClusterLabel(system)) return null;
+  const { called, title, clusterScope: scope, logs, port } = opened;
+  const view = viewOf(scope, null);
+  if (mixedWarning(title, view) !== null)
+    return warn(
+      called,
+      `It may hold data of ${scope.clusters.join(", ")}, and has no clusterLabel to tell them apart.`,
+      "Set clusterLabel to the label that names the cluster. If it serves one cluster, name that in clusters.",
+    );
+  const lines = view.matcher === null ? null : await logs?.lines({ ...nothing, cluster: view.matcher }, 1);
+  if (isRefusal(lines)) return fail(called, lines.message, lines.hint);
+  const values = await system.labelValues?.(port, scope.label ?? defaultLabel);
+  return values === undefined || isRefusal(values) ? null : checkValues(opened, values);
+}
+
+function checkValues({ called, clusterScope: scope }: OpenedInstance, values: readonly string[]): Finding | null {
+  const seen = values.slice(0, 10).join(", ");
+  if (scope.label === null) {
+    const saw = `Its label ${defaultLabel} has several values (${seen}), and queries mix them.`;
+    return values.length > 1 ? warn(called, saw, `If these are clusters, set clusterLabel: ${defaultLabel}.`) : null;
+  }
+  const missing = scope.clusters.filter((one) => !labelValues(scope, one).some((value) => values.includes(value)));
+  if (missing.length === 0) return null;
+  return warn(
+    called,
+    `Its label ${scope.label} has no value for ${missing.join(", ")}, so queries about that find nothing.`,
+    values.length === 0
+      ? "Remove clusterLabel or correct it. A Prometheus does not match queries against its own external labels."
+      : `Add the right value to clusterAliases. It has: ${seen}.`,
+  );
+}

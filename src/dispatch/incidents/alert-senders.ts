@@ -1,0 +1,16 @@
+// The cluster labels and aliases by which the webhook reads alerts.
+import type { ClusterScope } from "../../core/cluster-scope.ts";
+import { webhookSenders } from "../../core/cluster-settings.ts";
+import type { Deps } from "../deps.ts";
+
+export function alertSenders({
+  inForce,
+  systems,
+  clusters,
+}: Pick<Deps, "inForce" | "systems" | "clusters">): readonly ClusterScope[] {
+  return webhookSenders(
+    inForce().incidents.alerts ?? {},
+    systems.instances("alertmanager").map(({ clusterScope }) => clusterScope),
+    clusters.all().map(({ name }) => name),
+  );
+}

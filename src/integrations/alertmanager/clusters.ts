@@ -1,0 +1,52 @@
+// Keeps the alerts and silences of one cluster apart from those of others.
+import {
+  type ClusterScope,
+  type ClusterView,
+  clusterOfLabels,
+  defaultLabel,
+  valuesPattern,
+} from "../../core/cluster-scope.ts";
+import type { Matcher } from "./matchers.ts";
+import type { Alert } from "./system.ts";
+
+/** Whether the command is narrowed to a cluster: a label is configured, and the matchers don't choose by it themselves. */
+export const isNarrowed = ({ matcher }: ClusterView, typed: readonly Matcher[]): boolean =>
+  matcher !== null && !typed.some(({ name }) => name === matcher.label);
+
+/** An alert of an unknown cluster may be of this one, so it is not elsewhere. */
+export function isElsewhere({ scope, clusters }: ClusterView, { labels }: Alert): boolean {
+  const cluster = clusterOfLabels([scope], labels);
+  return typeof cluster === "string" && !clusters.includes(cluster);
+}
+
+/** The matchers of a silence that hides no other cluster's alerts. */
+export function narrowed(view: ClusterView, typed: readonly Matcher[]): readonly Matcher[] {
+  const { matcher, scope } = view;
+  if (matcher === null || !isNarrowed(view, typed)) return typed;
+  // Where only one cluster is possible, an alert without the label belongs to it.
+  const values = scope.clusters.length === 1 ? [...matcher.values, ""] : matcher.values;
+  const [value = ""] = values;
+  const own: Matcher =
+    values.length === 1
+      ? { name: matcher.label, how: "=", value }
+      : { name: matcher.label, how: "=~", value: valuesPattern(values) };
+  return [...typed, own];
+}
+
+/** The same matchers, written so that `narrowed` leaves them as wide as they are. */
+export function unnarrowed(view: ClusterView, matchers: readonly Matcher[]): readonly Matcher[] {
+  if (view.matcher === null || !isNarrowed(view, matchers)) return matchers;
+  return [...matchers, { name: view.matcher.label, how: "=~", value: ".*" }];
+}
+
+/** Whether a silence lists clusters by name, and this one is not among them. */
+export function silencesElsewhere(scope: ClusterScope, matchers: readonly Matcher[], cluster: string): boolean {
+  return matchers.some(({ name, how, value }) => {
+    if (name !== (scope.label ?? defaultLabel) || how.startsWith("!")) return false;
+    const values = how === "=" ? [value] : value.replaceAll("\\.", ".").split("|");
+    return values.every((one) => {
+      const named = clusterOfLabels([scope], { [name]: one });
+      return typeof named === "string" && named !== cluster;
+    });
+  });
+}

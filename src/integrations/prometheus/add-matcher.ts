@@ -1,0 +1,63 @@
+// Adds a label matcher to every selector of a PromQL query. Source: prometheus/promql/parser, lex.go.
+
+const string = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|\x60[^\x60]*\x60`;
+const comments = new RegExp(`(${string})|#[^\\n]*`, "gs");
+
+const tokens = new RegExp(
+  [
+    `(?<text>${string})`,
+    // These hold names that are no metrics.
+    String.raw`(?<labelList>\b(?:by|without|on|ignoring|group_left|group_right)\s*\((?:${string}|[^)"'\x60])*\))`,
+    String.raw`(?<range>\[[^\]]*\])`,
+    String.raw`(?<number>\.?\d[\w.]*)`,
+    String.raw`(?<braces>\{(?:${string}|[^}"'\x60])*\})`,
+    String.raw`(?<name>[a-z_:][\w:.]*)`,
+    String.raw`\S`,
+  ].join("|"),
+  "gis",
+);
+
+const operators = /^(and|or|unless|bool|group_left|group_right)$/i;
+/** What follows a function, an aggregation, or a metric with its own braces. */
+const notBare = /^\s*(?:[({]|(?:by|without)\s*\()/i;
+
+const withoutComments = (query: string): string => query.replaceAll(comments, (_all, text?: string) => text ?? "");
+
+/** `matcher`: as it stands in braces. A query that is wrong stays wrong. */
+export function addMatcher(given: string, matcher: string): string {
+  const query = withoutComments(given);
+  let result = "";
+  let copied = 0;
+  // After an operand, a word is a keyword such as `offset`, whichever dialect it is from.
+  let isAfterOperand = false;
+  for (const { 0: token, index, groups = {} } of query.matchAll(tokens)) {
+    const end = index + token.length;
+    const isOperand: boolean =
+      groups.name !== undefined && !isAfterOperand && !operators.test(token) && !notBare.test(query.slice(end));
+    const isMetric = isOperand && !/^(inf|nan)$/i.test(token);
+    const written = groups.braces !== undefined ? inBraces(token, matcher) : isMetric ? `${token}{${matcher}}` : token;
+    result += query.slice(copied, index) + written;
+    copied = end;
+    isAfterOperand =
+      isOperand || token === ")" || [groups.text, groups.range, groups.number, groups.braces].some(Boolean);
+  }
+  return result + query.slice(copied);
+}
+
+/** MetricsQL has alternatives in braces, and each needs the matcher. */
+function inBraces(braces: string, matcher: string): string {
+  const inner = braces.slice(1, -1).trim();
+  if (inner === "") return `{${matcher}}`;
+  const each = inner.replaceAll(new RegExp(`(${string})(\\s*or\\s)?`, "gis"), (all, _text, or?: string) =>
+    or === undefined ? all : `${all}${matcher},`,
+  );
+  return `{${matcher},${each}}`;
+}
+
+/** The matchers that a query has on a label, each as its operator and its value without quotes. */
+export function matchersOn(query: string, label: string): readonly (readonly [how: string, value: string])[] {
+  const matchers = new RegExp(`(\\w+)\\s*(=~|!~|!=|=)\\s*(${string})|${string}`, "gs");
+  return [...withoutComments(query).matchAll(matchers)].flatMap(([, name, how = "", value = ""]) =>
+    name === label ? [[how, value.slice(1, -1)] as const] : [],
+  );
+}

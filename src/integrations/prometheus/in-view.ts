@@ -1,0 +1,46 @@
+// A Prometheus narrowed to a cluster: every query gets the cluster's matcher, and targets and rules of other clusters are left out.
+import { type ClusterMatcher, type ClusterView, valuesPattern } from "../../core/cluster-scope.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { addMatcher, matchersOn } from "./add-matcher.ts";
+import type { Rule } from "./state.ts";
+import type { Prometheus } from "./system.ts";
+import { quoted } from "./text.ts";
+
+export function inView(port: Prometheus, view: ClusterView): Prometheus {
+  const { matcher, scope } = view;
+  if (matcher === null) return { ...port, view };
+  const { label, values } = matcher;
+  const narrowed = (query: string): string => addMatcher(query, `${label}=~${quoted(valuesPattern(values))}`);
+  // Where only one cluster is possible, a target without the label belongs to it.
+  const ofTargets = scope.clusters.length === 1 ? [...values, ""] : values;
+  return {
+    ...port,
+    view,
+    whole: port,
+    at: (query, ms, signal) => port.at(narrowed(query), ms, signal),
+    over: (query, range, signal) => port.over(narrowed(query), range, signal),
+    names: (selectors, range, signal) => port.names(selectors.map(narrowed), range, signal),
+    async targets() {
+      const all = await port.targets();
+      return isRefusal(all) ? all : all.filter(({ labels }) => ofTargets.includes(labels[label] ?? ""));
+    },
+    async rules(signal) {
+      const all = await port.rules(signal);
+      return isRefusal(all) ? all : all.filter((rule) => appliesTo(rule, matcher));
+    },
+  };
+}
+
+/** A rule that names no cluster applies to all. */
+function appliesTo({ labels, query }: Rule, { label, values }: ClusterMatcher): boolean {
+  const inQuery = matchersOn(query, label).flatMap(([how, value]) => (how === "=" ? [value] : []));
+  const named = labels[label] ? [labels[label]] : inQuery;
+  return named.length === 0 || named.some((value) => values.includes(value));
+}
+
+/** PromQL that people wrote is sent unchanged if it chooses clusters itself. */
+export function portForQuery(port: Prometheus, query: string): Prometheus {
+  const { view, whole } = port;
+  if (view.matcher === null || whole === undefined) return port;
+  return matchersOn(query, view.matcher.label).length > 0 ? whole : port;
+}

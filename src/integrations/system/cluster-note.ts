@@ -1,0 +1,21 @@
+// Adds to an answer what people must know when its server holds several clusters.
+import { type ClusterView, mixedWarning } from "../../core/cluster-scope.ts";
+import type { Message, Part } from "../../core/message.ts";
+
+interface Note {
+  /** Of the server. */
+  readonly title: string;
+  readonly view: ClusterView;
+  /** Said where the answer was narrowed to one of them. */
+  readonly narrowed?: string;
+}
+
+export function withClusterNote(answer: Message, { title, view, narrowed }: Note): Message {
+  const mixed = mixedWarning(title, view);
+  const isNarrowed = narrowed !== undefined && view.matcher !== null && view.scope.clusters.length > 1;
+  const parts: readonly Part[] = [
+    ...(mixed === null ? [] : [{ kind: "text", icon: "warn", text: [mixed] } as const]),
+    ...(isNarrowed ? [{ kind: "small", text: [narrowed] } as const] : []),
+  ];
+  return { ...answer, parts: [...answer.parts, ...parts] };
+}

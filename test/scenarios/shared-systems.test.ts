@@ -1,0 +1,148 @@
+// Outside systems that serve two clusters, with a cluster label and without one.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { standIn as fakeAlertmanager } from "../../src/integrations/alertmanager/stand-in.ts";
+import { grafana } from "../../src/integrations/grafana/index.ts";
+import { loki } from "../../src/integrations/loki/index.ts";
+import { metricsOf } from "../../src/integrations/prometheus/sample/metrics.ts";
+import { answerWith } from "../../src/integrations/prometheus/stand-in.ts";
+import type { StandIn } from "../../src/integrations/system/stand-in.ts";
+import { tempo } from "../../src/integrations/tempo/index.ts";
+import { runCli } from "../cli/capture.ts";
+import { alertOn, lineOf, posted, until } from "../support/incidents.ts";
+import {
+  answerOf,
+  labelled,
+  labelledStory,
+  namedQueries,
+  sharedAlerts,
+  twoClusterTown,
+} from "../support/shared-systems.ts";
+import { serveStandIn } from "../support/stood-in.ts";
+import { ana, finn } from "../support/town.ts";
+import { written } from "../support/written.ts";
+
+async function served(fake: Pick<StandIn<unknown>, "answer">) {
+  const { url, ca } = await serveStandIn({ after }, fake, "nothing");
+  return { url, allowPrivateNetwork: true, caFile: written({ after }, "ca.pem", ca) };
+}
+
+const inCluster = (cluster: string, metrics: ReturnType<typeof metricsOf>) =>
+  metrics.map((one) => ({ ...one, labels: { ...one.labels, cluster } }));
+
+const servers = {
+  prometheus: await served({
+    answer: answerWith((trouble) => [
+      ...inCluster("staging", metricsOf(trouble)),
+      ...inCluster("prod-eu-1", metricsOf({ fromMs: 0, untilMs: 1 })),
+    ]),
+  }),
+  grafana: await served(await grafana.standIn()),
+  loki: await served(await loki.standIn()),
+  tempo: await served(await tempo.standIn()),
+};
+
+async function sectionsWith(keys: object, alertmanagerKeys = keys) {
+  const alerts = sharedAlerts.map((one) => ({ ...one, summary: "", minutes: 5, inhibitedBy: [] }));
+  return {
+    ...Object.fromEntries(Object.entries(servers).map(([name, server]) => [name, [{ ...server, ...keys }]])),
+    prometheus: [{ ...servers.prometheus, ...keys, queries: namedQueries }],
+    alertmanager: [{ ...(await served(fakeAlertmanager(alerts))), ...alertmanagerKeys }],
+  };
+}
+
+const doctor = async (file: string) => (await runCli(["doctor", "--config", file], {})).out.replaceAll(/\s+/g, " ");
+
+test("with a cluster label", async (t) => {
+  const escalation = [{ namespaces: "shop", schedules: "secondary" }, { schedules: "primary" }];
+  const town = await twoClusterTown(t, await sectionsWith(labelled), { escalation });
+  const says = (text: string) => answerOf(town, text);
+  await labelledStory(t, town);
+
+  await t.test("only staging's diagnosis has staging's failing requests", async () => {
+    assert.match(await says("diagnose staging:shop/checkout --why"), /of requests fail/);
+    assert.doesNotMatch(await says("diagnose production:shop/checkout --why"), /of requests fail/);
+  });
+
+  await t.test("logs, traces and links are those of the cluster", async () => {
+    assert.match(await says("search timeout production:shop/payments"), /^2 lines found in production:shop/);
+    assert.match(await says("search timeout staging:shop/payments"), /^No lines found in staging:shop/);
+    assert.match(await says("traces checkout -n shop --cluster production"), /2 failed.*Tempo \(production\)/);
+    assert.match(await says("traces checkout -n shop --cluster staging"), /Tempo \(staging\) has no traces/);
+    await says("dashboards production:shop/checkout");
+    assert.match(JSON.stringify(town.slack.ephemerals(ana).at(-1)), /var-cluster=prod-eu-1/);
+  });
+
+  await t.test("the webhook reads an alias as its cluster", async () => {
+    await town.fire([alertOn("checkout", { cluster: "prod-eu-1" })]);
+    await posted(town, "#inc-1-checkout", /checkout is failing.*Roll back to 41.*var-cluster=prod-eu-1/);
+    assert.match(await says("incident show inc-1"), /production:shop\/checkout/);
+  });
+
+  await t.test(
+    "Guarantee (clusters): An alert of an unknown cluster opens an incident without a diagnosis, a plot or powers",
+    async () => {
+      const generatorURL = "http://prometheus/graph?g0.expr=http_requests_total";
+      const down = { alertname: "CheckoutDown" };
+      await town.fire([alertOn("checkout", down, { generatorURL }), alertOn("checkout", { cluster: "edge-7" })]);
+      const room = "#inc-2-checkout";
+      await posted(
+        town,
+        room,
+        /no diagnosis: the cluster of alert CheckoutDown is unknown.*clusterLabel.*CLUSTER:shop\/checkout/,
+      );
+      await posted(town, room, /Alert CheckoutDown.*Since/);
+      await posted(town, "#inc-3-checkout", /cluster="edge-7".*clusterAliases/);
+      await until(town, () => town.slack.channel(room).members.includes(finn));
+      assert.doesNotMatch(town.slack.messages(room).map(lineOf).join(), /staging|production|Roll back|metrics\.png/);
+      await town.fire([alertOn("checkout", { pod: "checkout-1" })]);
+      assert.match(await says("incident show inc-2"), /2 of 2 firing/);
+      await says("incident service inc-2 production:shop/checkout");
+      await posted(town, room, /checkout is failing.*var-cluster=prod-eu-1/);
+      assert.match(
+        await says("incident show inc-2"),
+        /is a proposal/,
+        "the alert gives no powers over a named cluster",
+      );
+    },
+  );
+
+  await t.test("doctor has nothing against the labels", async () => {
+    assert.doesNotMatch(await doctor(town.configFile), /clusterLabel|clusterAliases/);
+  });
+});
+
+test("without a cluster label", async (t) => {
+  const town = await twoClusterTown(t, await sectionsWith({}, { clusters: "production" }));
+  const says = (text: string) => answerOf(town, text);
+  const mixes = /may mix data of staging and production/;
+
+  await t.test(
+    "Guarantee (clusters): Data that may be of several clusters is not headed as one cluster's",
+    async () => {
+      assert.match(await says("metrics errors production:shop/checkout"), /failed requests \(staging and production\)/);
+      assert.match(
+        await says("search timeout production:shop/payments"),
+        /found in shop\/\S*payments of staging and production/,
+      );
+      for (const text of ["metrics up", "targets", "rules", "traces checkout", "dashboards shop --cluster production"])
+        assert.match(await says(text), mixes, text);
+      const diagnosis = await says("diagnose production:shop/checkout --why");
+      assert.match(diagnosis, /Prometheus is not used: it may mix/);
+      assert.doesNotMatch(diagnosis, /of requests fail/);
+      assert.match(
+        await doctor(town.configFile),
+        /Prometheus.{0,40}may hold data of staging, production.*Set clusterLabel/,
+      );
+    },
+  );
+
+  await t.test("an alert is of the cluster that it names, and else of the only possible one", async () => {
+    const cart = await says("diagnose production:shop/cart --why");
+    assert.match(cart, /Alert CartOfNobody fires/);
+    assert.doesNotMatch(cart, /CartErrors|CartOfStrangers fires/);
+    await town.fire([alertOn("checkout"), alertOn("cart", { cluster: "staging" })]);
+    await posted(town, "#inc-1-checkout", /inc-1 · production:shop\/checkout/);
+    assert.match(await says("incident show inc-2"), /staging:shop\/cart/);
+  });
+});

@@ -1,0 +1,107 @@
+// One Prometheus and one Alertmanager for two clusters. Only staging's checkout fails; production is called prod-eu-1 there.
+import assert from "node:assert/strict";
+import type { TestContext } from "node:test";
+import { stringify } from "yaml";
+import { incidentTown, withIncidents } from "./incidents.ts";
+import { approve, ask, cardSays, oneApproval, tell, wordsOf } from "./talk.ts";
+import { ana, ben, type Ending } from "./town.ts";
+
+const alert = (alertname: string, service: string, cluster?: string) => ({
+  labels: { alertname, service, namespace: "shop", severity: "critical", ...(cluster && { cluster }) },
+});
+
+export const sharedAlerts = [
+  alert("CartErrors", "cart", "staging"),
+  alert("PaymentsSlow", "payments", "prod-eu-1"),
+  alert("PaymentsSlow", "payments", "staging"),
+  alert("CartOfNobody", "cart"),
+  alert("CartOfStrangers", "cart", "edge-7"),
+];
+
+export const labelled = { clusterLabel: "cluster", clusterAliases: { "prod-eu-1": "production" } };
+
+const system = ["prometheus", "alertmanager", "grafana", "loki", "tempo"];
+const rules = [
+  { name: "systems", when: { system, actions: "read" }, allow: true },
+  {
+    name: "silences",
+    when: { system, actions: "change" },
+    approvals: { count: 1, from: ["payments-leads", "platform"] },
+  },
+];
+
+/** The sample cluster under two names, of which staging is the default. */
+export function twoClusterTown(t: Ending, sections: object, incidents: object = {}) {
+  const withStaging = (text: string): string => {
+    const [, kubeconfig] = /kubeconfig: (.*)/.exec(text) ?? [];
+    const staging = `  - { name: staging, environment: staging, kubeconfig: ${kubeconfig}, context: production, default: true }`;
+    return text.replace(/ +default: true.*\n/, "").replace("\nclusters:\n", `\nclusters:\n${staging}\n`);
+  };
+  return incidentTown(t, {
+    config: (text) => withIncidents(incidents, rules)(withStaging(oneApproval(text))) + stringify(sections),
+  });
+}
+
+type Town = Awaited<ReturnType<typeof twoClusterTown>>;
+
+export const answerOf = async (town: Town, text: string): Promise<string> =>
+  (await tell(town, ana, text)).replaceAll(/\s+/g, " ");
+
+export const namedQueries = { failures: 'sum(rate(http_requests_total{pod=~"$pods",code=~"5.."}[5m])) or vector(0)' };
+
+/** Both servers have `labelled`, and Prometheus has `namedQueries`. */
+export async function labelledStory(t: TestContext, town: Town): Promise<void> {
+  const says = (text: string) => answerOf(town, text);
+  const valueIn = async (text: string): Promise<number> => {
+    const answer = await says(text);
+    assert.match(answer, /^[\d.]+/);
+    return Number.parseFloat(answer);
+  };
+
+  await t.test("Guarantee (clusters): Metrics of a cluster hold no other cluster's series", async () => {
+    assert.ok((await valueIn("metrics errors staging:shop/checkout --since 5m")) > 10);
+    assert.ok((await valueIn("metrics errors production:shop/checkout --since 5m")) < 2);
+    assert.match(await says("metrics memory production:shop/checkout --since 5m"), /fullest pod \(production\)/);
+    const failures = (cluster: string) => valueIn(`metrics failures ${cluster}:shop/checkout --since 5m`);
+    assert.ok((await failures("staging")) > 10 * (await failures("production")));
+    const typed = await says("metrics sum by (cluster) (http_requests_total) --cluster production");
+    assert.match(typed, /\(production\).*cluster=prod-eu-1/);
+    assert.doesNotMatch(typed, /staging/);
+    const own = await says('metrics sum by (cluster) (http_requests_total{cluster!=""}) --cluster production');
+    assert.match(own, /^2 series/);
+    assert.doesNotMatch(own, /\(production\)/);
+  });
+
+  await t.test(
+    "Guarantee (clusters): A diagnosis takes no alert of another or an unknown cluster as evidence",
+    async () => {
+      const cart = await says("diagnose production:shop/cart --why");
+      assert.match(cart, /cart looks well/);
+      assert.doesNotMatch(cart, /CartErrors/);
+      assert.match(cart, /CartOfNobody is left out: its cluster is unknown\. It has no label cluster/);
+      assert.match(cart, /CartOfStrangers is left out.*cluster="edge-7".*clusterAliases/);
+      assert.match(await says("diagnose staging:shop/cart --why"), /Alert CartErrors fires/);
+      assert.match(await says("diagnose production:shop/payments --why"), /Alert PaymentsSlow fires/);
+    },
+  );
+
+  await t.test("alerts lists those of the cluster and of unknown ones, and counts the others", async () => {
+    const listed = await says("alerts namespace=shop --cluster production");
+    assert.match(listed, /3 alerts are firing on Alertmanager \(production\)/);
+    assert.match(listed, /payments in shop on production/);
+    assert.match(listed, /cart in shop on an unknown cluster/);
+    assert.match(listed, /Not shown: 2 firing on staging\. To see them: \/ops alerts --cluster staging/);
+    assert.equal(listed.match(/Declare an incident/g)?.length, 1);
+    assert.match(await says("alerts cluster=staging --cluster production"), /2 alerts are firing on Alertmanager /);
+  });
+
+  await t.test("Guarantee (clusters): A silence in one cluster hides no alert of another", async () => {
+    const card = await ask(town, ana, "silence service=payments for 1h --cluster production because it is known");
+    assert.match(wordsOf(card), /1 alert was firing that it hides: PaymentsSlow \(payments in shop on production\)/);
+    await approve(town, ben, card);
+    await cardSays(town, card, /is done and verified/);
+    assert.match(await says("silences"), /cluster=~"prod-eu-1\|production", service="payments"/);
+    assert.match(await says("alerts service=payments --cluster production"), /No alert is firing.*1 is silenced/);
+    assert.match(await says("alerts service=payments --cluster staging"), /1 alert is firing/);
+  });
+}
