@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
 import type { FiredAlert, SentAlert } from "../../core/alert.ts";
-import { alertTitle } from "../../core/alert.ts";
 import { noRequest } from "../../core/ids.ts";
 import type { Incident } from "../../core/incident.ts";
 import { isOngoing } from "../../core/incident.ts";
@@ -13,7 +12,7 @@ import type { KnownAlert } from "../../core/ports/incidents.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { Rated } from "../../incidents/alerts.ts";
-import { alertNames, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "../../incidents/alerts.ts";
+import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "../../incidents/alerts.ts";
 import { isAboutTheSame, mostOngoing, openIncident } from "../../incidents/open.ts";
 import type { Happening, IncidentStep } from "../../incidents/step.ts";
 import { commandButton, notice } from "../../incidents/words.ts";
@@ -23,7 +22,6 @@ import { ongoingIncidents } from "../incident-record/find.ts";
 import { storeStep } from "../incident-record/store-step.ts";
 import { type AlertNews, type BegunAlert, needsCheck, newsOf } from "./alert-news.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
-import { defaultCluster } from "./service.ts";
 
 /** Incidents that alerts open on one cluster within this time probably have one cause. */
 const linkedWithinMs = 300_000;
@@ -121,16 +119,8 @@ function allClear(incident: Incident): readonly Message[] {
   return [notice("ok", [`No alert of ${id} fires any more.`], [commandButton("Resolve", `incident resolve ${id}`)])];
 }
 
-export const isAbout = (deps: Deps, incident: Incident, alert: FiredAlert): boolean =>
-  takesAlertsOf(incident, subjectOf(deps, alert));
-
-function subjectOf(deps: Deps, alert: FiredAlert): Subject {
-  const { cluster: label, namespace, workload, name } = alert;
-  const cluster = label ?? defaultCluster(deps);
-  if (cluster === null) return { title: workload === null ? name : `Alerts of ${workload}`, service: null };
-  const title = alertTitle(alert);
-  return { title, service: { cluster, namespace, name: workload } };
-}
+export const isAbout = (incident: Incident, alert: FiredAlert): boolean =>
+  takesAlertsOf(incident, subjectOf(alert));
 
 async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
@@ -145,7 +135,8 @@ async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void
   const joining = new Map<string, BegunAlert[][]>();
   for (const group of Map.groupBy(
     fresh,
-    ({ alert }) => `${alert.cluster}:${alert.namespace}/${alert.workload ?? alert.name}`,
+    ({ alert }) =>
+      `${alert.cluster ?? `?${alert.unknownCluster?.value}`}:${alert.namespace}/${alert.workload ?? alert.name}`,
   ).values()) {
     const worst = worstOf(
       group.map(({ alert }) => alert),
@@ -153,7 +144,7 @@ async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void
       config.alerts?.trusted ?? {},
     );
     if (worst === null) continue;
-    const own = subjectOf(deps, worst.alert);
+    const own = subjectOf(worst.alert);
     const isFull = open.size >= mostByAlerts;
     let id = homeOf(own) ?? (isFull ? homeOf(overflow) : undefined);
     if (id === undefined) {
@@ -200,7 +191,7 @@ async function join(taking: Taking, id: string, sent: readonly BegunAlert[]): Pr
   const alerts = sent.map(({ alert }) => alert);
   // An alert gives powers over its own service only.
   const isOwn = (alert: FiredAlert) =>
-    before.service !== null && isDeepStrictEqual(subjectOf(deps, alert).service, before.service);
+    before.service !== null && isDeepStrictEqual(subjectOf(alert).service, before.service);
   const worst = worstOf(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
   const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
   await tx.incidents.putAlerts(

@@ -32,7 +32,7 @@ interface Sample {
   /** Of one that was posted. */
   readonly startsAt?: string;
 }
-const alerts: readonly Sample[] = [
+const samples: readonly Sample[] = [
   {
     labels: { ...shop, alertname: "HighErrorRate", severity: "critical", service: "checkout" },
     ...{ summary: "31% of requests fail", minutes: 9, inhibitedBy: [] },
@@ -58,23 +58,24 @@ interface State {
   readonly silences: Map<string, Silence>;
   /** By fingerprint. */
   readonly posted: Map<string, Sample>;
+  readonly alerts: readonly Sample[];
   readonly uptime: string;
 }
 
-export function standIn(): StandIn<{ readonly longestSilenceMs: number }> {
+export function standIn(alerts = samples): StandIn<{ readonly longestSilenceMs: number }> {
   const renewed: Silence = {
     ...{ id: "5a1e0c3d-4f0b-4a53-9d3c-2b8f1a6f7e10", matchers: [equals("alertname", "CertificateExpiry")] },
     ...{ startsAt: new Date().toISOString(), endsAt: new Date(Date.now() + 300 * minuteMs).toISOString() },
     ...{ createdBy: "finn", comment: "is renewed tonight" },
   };
   const silences = new Map([[renewed.id, renewed]]);
-  const state: State = { silences, posted: new Map(), uptime: new Date().toISOString() };
+  const state: State = { alerts, silences, posted: new Map(), uptime: new Date().toISOString() };
   return { settings: { longestSilenceMs: 1_440 * minuteMs }, answer: (call) => answer(call, state) };
 }
 
 function answer(
   { method, path, query, headers, body, trouble, nowMs = Date.now() }: StandInCall,
-  { silences, posted, uptime }: State,
+  { alerts, silences, posted, uptime }: State,
 ): StandInAnswer {
   const id = /^\/api\/v2\/silence\/([^/]+)$/.exec(path)?.[1];
   if (id !== undefined && method === "DELETE") return expire(silences.get(id), nowMs);
@@ -93,12 +94,12 @@ function answer(
     matchers.push(matcher);
   }
   const active = [...silences.values()].filter((silence) => stateOf(silence, nowMs) === "active");
-  const found = [...alertsIn(trouble), ...posted.values()].filter(({ labels }) => fitsAll(labels, matchers));
+  const found = [...alertsIn(alerts, trouble), ...posted.values()].filter(({ labels }) => fitsAll(labels, matchers));
   return { status: 200, body: found.map((alert) => alertJson(alert, active)) };
 }
 
 /** Those of checkout fire since a few minutes after its trouble began, and end with it. */
-function alertsIn(trouble: StandInCall["trouble"]): typeof alerts {
+function alertsIn(alerts: readonly Sample[], trouble: StandInCall["trouble"]): readonly Sample[] {
   if (trouble === undefined) return alerts;
   const minutes = Math.max(0, Math.floor((Date.now() - trouble.fromMs) / minuteMs) - 6);
   return alerts.flatMap((one) => {
