@@ -8,8 +8,10 @@ import { covers } from "./glob.ts";
  * reached that another replaces wherever it matches. Only what is certain is said: no word is not a promise.
  */
 export function neverReached(rules: readonly Rule[]): readonly PolicyProblem[] {
+  const replaced = new Set(rules.map(({ replaces }) => replaces));
+  const candidates = rules.filter(({ name }) => !replaced.has(name));
   return rules.flatMap((rule, index) => {
-    const winner = rules.find((other) => other !== rule && beats(other, rule, rules));
+    const winner = candidates.find((other) => other !== rule && beats(other, rule));
     if (winner === undefined) return [];
     const how = winner.replaces === rule.name ? "replaces it" : "denies";
     const says = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${how}`;
@@ -17,9 +19,11 @@ export function neverReached(rules: readonly Rule[]): readonly PolicyProblem[] {
   });
 }
 
-function beats(other: Rule, rule: Rule, rules: readonly Rule[]): boolean {
-  if (rules.some((third) => third.replaces === other.name)) return false;
-  if (!matchesWherever(other.match, rule.match)) return false;
+/** This runs for each pair of rules, so the cheap test comes first. */
+const beats = (other: Rule, rule: Rule): boolean => overrules(other, rule) && matchesWherever(other.match, rule.match);
+
+/** Whether `other` wins where both match. */
+function overrules(other: Rule, rule: Rule): boolean {
   // It replaces only in the incident's channel.
   if (other.match.incident !== undefined && other.effect.kind !== "deny") return false;
   // What names no system replaces nothing that does.

@@ -1,8 +1,9 @@
 // Where `audit export --to` sends the log: the words of the destination, and what the environment gives for it.
-import { readFileSync } from "node:fs";
+
 import { hostname } from "node:os";
 import type { LogSink } from "../audit/shipping.ts";
 import { systemClock } from "../clock.ts";
+import { readLimited } from "../files/read-limited.ts";
 import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
 import { connectSyslog } from "../integrations/syslog/connection.ts";
@@ -14,7 +15,7 @@ const forms = "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:POR
 
 /** Throws WrongWords for another form and for what the environment lacks, and the connection's own error. */
 export async function openSink(to: string, caFile: string | undefined, env: NodeJS.ProcessEnv): Promise<LogSink> {
-  const ca = caFile === undefined ? null : readFileSync(caFile, "utf8");
+  const ca = caFile === undefined ? null : readLimited(caFile).toString();
   const url = URL.canParse(to) ? new URL(to) : null;
   switch (url?.protocol) {
     case "s3:":

@@ -1,8 +1,9 @@
 // `countersign operator`: prints the manifest of an operator that comes with the kit, or runs it.
-import { readFileSync } from "node:fs";
+
 import { stringify } from "yaml";
 import { systemClock } from "../clock.ts";
 import { BrokerFailure } from "../core/ports/broker.ts";
+import { readLimited } from "../files/read-limited.ts";
 import type { Adapter } from "../operator-kit/adapter.ts";
 import { adapters } from "../operator-kit/adapters/index.ts";
 import { manifestOf, type ServeOptions, serveOperator } from "../operator-kit/index.ts";
@@ -50,5 +51,5 @@ function natsOf({
 }: NodeJS.ProcessEnv): ServeOptions["nats"] {
   if (!url)
     throw new WrongWords("NATS_URL is not set. Set it to tls://HOST:PORT, or nats://HOST:PORT in a private network.");
-  return { url, ...(user && { user }), ...(token && { token }), ...(ca && { ca: readFileSync(ca, "utf8") }) };
+  return { url, ...(user && { user }), ...(token && { token }), ...(ca && { ca: readLimited(ca).toString() }) };
 }

@@ -1,5 +1,5 @@
 // `countersign policy test`: files of cases, each held to the policy that it names.
-import { readFileSync } from "node:fs";
+
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { explain } from "../approvals/explain.ts";
@@ -8,6 +8,7 @@ import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config.ts";
 import type { PolicyCase } from "../core/policy-case.ts";
 import { visible } from "../core/visible.ts";
+import { readLimited } from "../files/read-limited.ts";
 import { loadCases } from "../policy-tests/cases.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
 import { configFile, readConfig } from "./settings.ts";
@@ -49,7 +50,7 @@ interface Cases {
 }
 
 function casesIn(file: string, configFor: (named: string | null) => Config): Cases | ConfigErrors {
-  const loaded = loadCases(readFileSync(file), file);
+  const loaded = loadCases(readLimited(file), file);
   if ("kind" in loaded) return loaded;
   const config = configFor(loaded.policy);
   const cases = loaded.casesUnder(casesContext(config));

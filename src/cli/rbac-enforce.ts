@@ -1,7 +1,7 @@
 // `countersign rbac --enforce`: its words, read into what the admission rules are made of.
 
-import { readFileSync } from "node:fs";
 import type { ClusterConfig, Config } from "../core/config.ts";
+import { readLimited } from "../files/read-limited.ts";
 import type { Enforcement } from "../kubernetes/enforcement.ts";
 import type { ListedKind } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
@@ -72,7 +72,9 @@ function webhookOf(
   const certificates =
     ca === undefined
       ? []
-      : readFileSync(ca, "utf8").match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
+      : readLimited(ca)
+          .toString()
+          .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
   if (certificates === null) throw new WrongWords(`--webhook-ca “${ca}” holds no certificate in PEM.`);
   return {
     url: `${webhook.replace(/\/+$/, "")}/admission/${cluster}`,

@@ -1,7 +1,13 @@
 // The YAML files of the directory that `runbooksFrom` names.
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { RunbookFile, RunbookFiles } from "../config/runbook-files.ts";
+import { mebibyte, readLimited } from "../files/read-limited.ts";
+
+/** YAML takes some 60 times its size while it is read. */
+const maxFileBytes = mebibyte;
+const maxTotalBytes = 4 * mebibyte;
 
 export function runbookFilesBeside(configFile: string): RunbookFiles {
   return (written) => {
@@ -19,10 +25,14 @@ function filesIn(directory: string): readonly RunbookFile[] {
   const mounted = join(directory, "..data");
   const version = realpathSync(existsSync(mounted) ? mounted : directory);
   const names = readdirSync(version).filter((name) => /^[^.].*\.ya?ml$/i.test(name));
+  let totalBytes = 0;
   return names.sort().map((name) => {
     const file = join(version, name);
     // To read a pipe or a device might never end.
     if (!statSync(file).isFile()) throw new Error(`${name} is not a regular file`);
-    return { name: join(directory, name), bytes: readFileSync(file) };
+    const bytes = readLimited(file, maxFileBytes);
+    totalBytes += bytes.length;
+    if (totalBytes > maxTotalBytes) throw new Error(`the files are larger than ${maxTotalBytes / mebibyte} MiB in all`);
+    return { name: join(directory, name), bytes };
   });
 }

@@ -1,9 +1,12 @@
 // The configuration and the secrets that a command runs with.
-import { readFileSync } from "node:fs";
+
+import { isDeepStrictEqual } from "node:util";
 import { checkPolicy } from "../approvals/check.ts";
 import { isConfigErrors, loadConfig } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
+import type { RunbookFiles } from "../config/runbook-files.ts";
 import type { Config, PolicyCheck } from "../core/config.ts";
+import { mebibyte, readLimited } from "../files/read-limited.ts";
 import { loadContext } from "../main/load-context.ts";
 import type { Secrets } from "../main.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
@@ -12,8 +15,34 @@ export function configFile(given: string | undefined, env: NodeJS.ProcessEnv): s
   return given ?? env.COUNTERSIGN_CONFIG ?? "countersign.yaml";
 }
 
+const maxConfigBytes = 4 * mebibyte;
+
+interface Loaded {
+  readonly file: string;
+  readonly bytes: Buffer;
+  readonly check: PolicyCheck;
+  /** The files of each directory that it named. */
+  readonly runbooks: ReadonlyMap<string, ReturnType<RunbookFiles>>;
+  readonly config: Config | ConfigErrors;
+}
+
+let last: Loaded | null = null;
+
+/** Anybody's `policy` reads the files again. They are parsed and checked again only when a byte of them has changed. */
 export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): Config | ConfigErrors {
-  return loadConfig(readFileSync(file), file, { ...loadContext, check, runbookFiles: runbookFilesBeside(file) });
+  const bytes = readLimited(file, maxConfigBytes);
+  const filesIn = runbookFilesBeside(file);
+  const isSame = ([directory, files]: readonly [string, unknown]) => isDeepStrictEqual(filesIn(directory), files);
+  if (last?.file === file && last.check === check && last.bytes.equals(bytes) && [...last.runbooks].every(isSame))
+    return last.config;
+  const runbooks = new Map<string, ReturnType<RunbookFiles>>();
+  const runbookFiles: RunbookFiles = (directory) => {
+    const files = filesIn(directory);
+    runbooks.set(directory, files);
+    return files;
+  };
+  last = { file, bytes, check, runbooks, config: loadConfig(bytes, file, { ...loadContext, check, runbookFiles }) };
+  return last.config;
 }
 
 /** Throws with every error of the file, each with its line. */

@@ -17,6 +17,10 @@ export const jsonLimits = {
   outsideSystem: { maxValues: 1_000_000, maxDepth },
   /** 20,000 alerts with 60 labels and annotations each. */
   alerts: { maxValues: 1_500_000, maxDepth },
+  /** A list of 2,000 pods of 20 kB. */
+  cluster: { maxValues: 3_000_000, maxDepth },
+  /** For what is never walked to its leaves. Kubernetes stores up to 10,000 levels, and one such object must not stop a watch. */
+  clusterAnyDepth: { maxValues: 3_000_000, maxDepth: 10_100 },
 } as const satisfies Record<string, JsonLimits>;
 
 /** As the second argument of `JSON.parse`. `source` is a number or a string as it was written. */
@@ -26,6 +30,7 @@ export type Reviver = (key: string, value: unknown, context?: { readonly source?
 export interface JsonProblem {
   readonly kind: "invalid" | "over-limit";
   readonly problem: string;
+  readonly limit?: "values" | "depth";
   /** "line 3 column 7", where the parser names a place. */
   readonly position?: string;
 }
@@ -82,9 +87,14 @@ export function countJson(
     }
   }
   Object.assign(count, { at, values, depth });
-  if (depth > maxDepth) return { kind: "over-limit", problem: `is nested deeper than ${maxDepth} levels` };
+  if (depth > maxDepth)
+    return { kind: "over-limit", limit: "depth", problem: `is nested deeper than ${maxDepth} levels` };
   if (values <= maxValues) return null;
-  return { kind: "over-limit", problem: `has more than ${maxValues.toLocaleString("en")} JSON values` };
+  return {
+    kind: "over-limit",
+    limit: "values",
+    problem: `has more than ${maxValues.toLocaleString("en")} JSON values`,
+  };
 }
 
 /** The index of the closing quote, or the text's length. */

@@ -1,5 +1,7 @@
 // The line of a log that says why a program ended.
+
 import { isJsonObject, textAt } from "../core/json.ts";
+import { tryJson } from "../core/read-json.ts";
 import { withoutColours } from "../core/without-colours.ts";
 import { brief } from "./brief.ts";
 
@@ -25,12 +27,8 @@ export function reasonIn(log: string): string {
 /** Structured lines say it in one of these. */
 function fromJson(line: string): string | null {
   if (!line.startsWith("{")) return null;
-  try {
-    const said: unknown = JSON.parse(line);
-    if (!isJsonObject(said)) return null;
-    const words = [textAt(said, "msg") || textAt(said, "message"), textAt(said, "error") || textAt(said, "err")];
-    return words.filter((word) => word !== "").join(": ") || null;
-  } catch {
-    return null;
-  }
+  const said = tryJson(line);
+  if (!isJsonObject(said)) return null;
+  const words = [textAt(said, "msg") || textAt(said, "message"), textAt(said, "error") || textAt(said, "err")];
+  return words.filter((word) => word !== "").join(": ") || null;
 }

@@ -1,6 +1,8 @@
 // Fields as the API server names them in conflicts, `.spec.containers[name="app"].image`, found in an object.
+
 import { canonicalJson } from "../core/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
+import { tryJson } from "../core/read-json.ts";
 
 export type Steps = readonly (string | number)[];
 
@@ -65,7 +67,7 @@ function readElement(field: string): Element | null {
   if (/^\d+$/.test(inside)) return { length, is: (_, index) => String(index) === inside };
   const pairs = [...inside.matchAll(new RegExp(`([^=,"]*)=(${json})`, "g"))].map(([, key = "", value = ""]) => ({
     key,
-    value: canonicalJson(JSON.parse(value) as Json),
+    value: canonicalJson(tryJson(value) ?? null),
   }));
   return {
     length,

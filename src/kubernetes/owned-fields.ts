@@ -1,6 +1,8 @@
 // The paths of metadata.managedFields (FieldsV1), and what an object is without those that nobody owns any more.
+
 import { canonicalJson } from "../core/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json.ts";
+import { tryJson } from "../core/read-json.ts";
 
 /**
  * FieldsV1: path elements such as `f:image`, `k:{"name":"app"}` and `v:"finalizer"`, each with what is owned below it; `.` is the
@@ -96,7 +98,8 @@ function prunedAt(
 function isElement(element: string, item: Json, index: number): boolean {
   const rest = element.slice(2);
   if (element.startsWith("i:")) return rest === String(index);
-  const meant = JSON.parse(rest) as Json;
+  const meant = tryJson(rest);
+  if (meant === undefined) return false;
   if (element.startsWith("v:")) return canonicalJson(meant) === canonicalJson(item);
   if (!element.startsWith("k:") || !isJsonObject(meant) || !isJsonObject(item)) return false;
   return Object.entries(meant).every(([key, value]) => canonicalJson(item[key] ?? null) === canonicalJson(value));

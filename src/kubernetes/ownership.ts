@@ -1,5 +1,7 @@
 // Who else has a word about an object: GitOps, Helm, kubectl apply, an autoscaler, a disruption budget.
-import { at, type Json, type JsonObject, mapAt, numberAt, textAt } from "../core/json.ts";
+
+import { at, type JsonObject, mapAt, numberAt, textAt } from "../core/json.ts";
+import { tryJson } from "../core/read-json.ts";
 import type { RiskFact } from "../core/risk.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { selectorMatches } from "./selector.ts";
@@ -59,11 +61,8 @@ function kubectlFacts(object: JsonObject, name: string): readonly RiskFact[] {
 
 /** Whether the next kubectl apply sets the field: it puts back only what its last manifest had. */
 export function isAppliedWith(object: JsonObject, ...path: readonly string[]): boolean {
-  try {
-    return at(JSON.parse(annotation(object, lastAppliedAnnotation)) as Json, ...path) !== undefined;
-  } catch {
-    return true;
-  }
+  const applied = tryJson(annotation(object, lastAppliedAnnotation));
+  return applied === undefined || at(applied, ...path) !== undefined;
 }
 
 function autoscalerFacts(object: JsonObject, name: string, autoscaler: JsonObject): readonly RiskFact[] {

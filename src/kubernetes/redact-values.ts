@@ -1,5 +1,7 @@
 // The values that Secrets hold: of an object, and of the copies of Secrets within any object.
+
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
+import { tryJson } from "../core/read-json.ts";
 import { isTag, looksSecret } from "./redact.ts";
 import { isSecretText, layersOf } from "./redact-copies.ts";
 
@@ -41,17 +43,9 @@ function partsOf(value: Buffer): readonly Buffer[] {
 
 function valuesInText(text: string): readonly Buffer[] {
   return (layersOf(text) ?? []).filter(isSecretText).flatMap((layer) => {
-    const read = jsonOf(layer);
+    const read = tryJson(layer) ?? null;
     return read === null ? [...yamlValues(layer), ...flowValues(layer)] : secretValuesIn(read);
   });
-}
-
-function jsonOf(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return null;
-  }
 }
 
 /** `data: {…}` of JSON and YAML, also of JSON that is quoted within another text. */

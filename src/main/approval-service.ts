@@ -1,6 +1,6 @@
 // The approval service, put together: its callers with their tokens, its keys, its callbacks and its routes.
+
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { pipelineSystem } from "../core/ci.ts";
 import type { Config } from "../core/config.ts";
 import { listAt, mapAt } from "../core/json.ts";
@@ -8,6 +8,7 @@ import type { Caller, Statements } from "../core/ports/statements.ts";
 import { sectionIn } from "../core/settings.ts";
 import type { Dispatch } from "../dispatch/dispatch.ts";
 import { approvalServiceOf } from "../dispatch/statements/service.ts";
+import { readLimited } from "../files/read-limited.ts";
 import { call } from "../integrations/https/get.ts";
 import type { KnownCaller } from "../server/approval-callers.ts";
 import { approvalRoutes } from "../server/approval-service.ts";
@@ -94,7 +95,7 @@ const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) =>
 
 function trustOf({ name, caFile }: Caller): { readonly ca?: string } {
   try {
-    return caFile === undefined ? {} : { ca: readFileSync(caFile, "utf8") };
+    return caFile === undefined ? {} : { ca: readLimited(caFile).toString() };
   } catch (cause) {
     throw new Error(`${caFile}, the caFile of the caller ${name}, cannot be read`, { cause });
   }

@@ -1,5 +1,7 @@
 // What bot and operator say to each other, version 1. docs/operator-kit.md describes it for operators in other languages.
+
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json.ts";
+import { tryJson } from "../core/read-json.ts";
 import { runtimes } from "./operator.ts";
 
 export const protocol = "countersign.operator/v1";
@@ -83,12 +85,8 @@ export const isKey = (text: unknown): text is string => typeof text === "string"
 
 /** null for anything but a message of this version. */
 export function messageIn(text: string): JsonObject | null {
-  try {
-    const read: unknown = JSON.parse(text);
-    return isJsonObject(read) && read.protocol === protocol ? read : null;
-  } catch {
-    return null;
-  }
+  const read = tryJson(text);
+  return isJsonObject(read) && read.protocol === protocol ? read : null;
 }
 
 export function isDeclared(value: Json | undefined): value is Declared {

@@ -1,8 +1,10 @@
 // `POST /admission/CLUSTER`: Kubernetes' AdmissionReview. Anybody can ask, so a refusal tells nothing of any request.
 
-import type { Json, JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json.ts";
 import { isJsonObject, mapAt, textAt } from "../core/json.ts";
 import { requestAnnotation } from "../core/kube.ts";
+import { jsonLimits } from "../core/read-json.ts";
+import { readLargeJson } from "../core/read-large-json.ts";
 import type { Admission } from "../dispatch/admission.ts";
 import { isAdmitted } from "../dispatch/admission.ts";
 import type { Deps } from "../dispatch/deps.ts";
@@ -22,7 +24,9 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
     // The object before and after, of 3 MB each at most.
     maxBodyBytes: 7 * 1024 * 1024,
     async answer({ body }) {
-      const review = reviewIn(body);
+      const read = await readLargeJson(body, jsonLimits.outsideSystem);
+      if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
+      const review = read.kind === "json" ? mapAt(read.value, "request") : {};
       const uid = textAt(review, "uid");
       if (uid === "") return plain(400, "the body is no AdmissionReview\n");
       const allowed = await isAdmitted(deps, admissionOf(name, review));
@@ -34,14 +38,6 @@ export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly 
       };
     },
   }));
-}
-
-function reviewIn(body: string): JsonObject {
-  try {
-    return mapAt(JSON.parse(body) as Json, "request");
-  } catch {
-    return {};
-  }
 }
 
 function admissionOf(cluster: string, review: JsonObject): Admission {

@@ -6,6 +6,9 @@ import { firedAlert } from "../core/alert.ts";
 import { digestOfText } from "../core/digest.ts";
 import type { Json } from "../core/json.ts";
 import { at, listAt, mapAt, textAt } from "../core/json.ts";
+import { jsonLimits } from "../core/read-json.ts";
+import { readLargeJson } from "../core/read-large-json.ts";
+import { mapInSlices } from "../core/turns.ts";
 import type { Route } from "./route.ts";
 import { plain } from "./route.ts";
 
@@ -17,6 +20,7 @@ export interface AlertWebhook {
 }
 
 const alertsMost = 20_000;
+const maxLabels = 1_000;
 
 export function alertRoute({ token, take }: AlertWebhook): Route {
   const hash = (text: string) => createHash("sha256").update(text).digest();
@@ -31,7 +35,7 @@ export function alertRoute({ token, take }: AlertWebhook): Route {
       return timingSafeEqual(hash(given), hash(wanted)) ? null : plain(401, "the bearer token is missing or wrong\n");
     },
     async answer({ body }) {
-      const alerts = readDelivery(body);
+      const alerts = await readDelivery(body);
       if (typeof alerts === "string") return plain(400, `${alerts}\n`);
       await take(alerts);
       return plain(200, "ok\n");
@@ -40,18 +44,15 @@ export function alertRoute({ token, take }: AlertWebhook): Route {
 }
 
 /** The alerts, or what is wrong. Source: prometheus.io/docs/alerting/latest/configuration, webhook_config. */
-export function readDelivery(body: string): readonly SentAlert[] | string {
-  let delivery: Json;
-  try {
-    delivery = JSON.parse(body.trim()) as Json;
-  } catch {
-    return "the body is not JSON";
-  }
+export async function readDelivery(body: string): Promise<readonly SentAlert[] | string> {
+  const json = await readLargeJson(body.trim(), jsonLimits.alerts);
+  if (json.kind !== "json") return `the body ${json.problem}`;
+  const delivery = json.value;
   if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
   const all = listAt(delivery, "alerts");
   if (all.length > alertsMost)
     return `the body has ${all.length} alerts, and the limit is ${alertsMost}: set max_alerts`;
-  const read = all.map(readAlert);
+  const read = await mapInSlices(all, readAlert);
   const wrong = read.findIndex((one) => typeof one === "string");
   return wrong === -1 ? (read as SentAlert[]) : `alerts[${wrong}] ${read[wrong]}`;
 }
@@ -63,6 +64,8 @@ function readAlert(alert: Json): SentAlert | string {
   const since = Date.parse(startsAt);
   if (Number.isNaN(since) || !/T.*(Z|[+-]\d\d:\d\d)$/i.test(startsAt))
     return "has no startsAt such as 2026-12-24T14:02:00Z";
+  const crowded = ["labels", "annotations"].find((key) => Object.keys(mapAt(alert, key)).length > maxLabels);
+  if (crowded !== undefined) return `has more than ${maxLabels} ${crowded}`;
   const texts = (key: string) =>
     Object.fromEntries(Object.keys(mapAt(alert, key)).map((name) => [name, textAt(alert, key, name)]));
   const labels = texts("labels");

@@ -1,7 +1,9 @@
 // `POST /github`. A delivery only names a run: the bot reads the rest from GitHub, and never calls an address from the body.
+
 import { digestOfText } from "../core/digest.ts";
-import { type Json, textAt } from "../core/json.ts";
+import { textAt } from "../core/json.ts";
 import type { NamedGate } from "../core/ports/pipelines.ts";
+import { readJson } from "../core/read-json.ts";
 import type { Delivery } from "../dispatch/deployments/job.ts";
 import { plain, type Route } from "./route.ts";
 
@@ -28,8 +30,12 @@ export function githubRoute({ gates, take }: GithubWebhook): Route {
       const signed = gates().filter(({ isSigned }) => isSigned?.(body, headers.get(signatureHeader) ?? ""));
       if (signed.length === 0) return unsigned();
       if (headers.get("x-github-event") !== "deployment_protection_rule") return plain(200, "ignored\n");
+      const read = readJson(body);
+      if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
+      // The run's id stands nowhere else in the event.
+      const callback = read.kind === "json" ? textAt(read.value, "deployment_callback_url") : "";
       const [, named, run] =
-        /\/repos\/([^/]+\/[^/]+)\/actions\/runs\/(\d{1,15})\/deployment_protection_rule$/.exec(callbackIn(body)) ?? [];
+        /\/repos\/([^/]+\/[^/]+)\/actions\/runs\/(\d{1,15})\/deployment_protection_rule$/.exec(callback) ?? [];
       if (named === undefined) return plain(400, "the body is not JSON with a deployment_callback_url\n");
       for (const { instance, repositories } of signed) {
         const repository = repositories.find((one) => one.toLowerCase() === named.toLowerCase());
@@ -39,13 +45,4 @@ export function githubRoute({ gates, take }: GithubWebhook): Route {
       return plain(202, "accepted\n");
     },
   };
-}
-
-/** The run's id stands nowhere else in the event. */
-function callbackIn(body: string): string {
-  try {
-    return textAt(JSON.parse(body) as Json, "deployment_callback_url");
-  } catch {
-    return "";
-  }
 }

@@ -1,6 +1,8 @@
 // A path that the process answers itself: a request as a value, the response as a value.
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Log } from "../core/ports/log.ts";
+import { bodyBudget, type RequestBody } from "../core/request-body.ts";
 
 export interface WebRequest {
   /** As it came, after the first `?`. */
@@ -42,13 +44,20 @@ const formBytes = 16_384;
 export type Answering = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 export function answering(routes: readonly Route[], log: Log): Answering {
+  const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formBytes) }));
   return (request, response) => {
     const [path = "", query = ""] = splitOnce(request.url ?? "");
-    const route = routes.find((one) => one.method === request.method && matched(one, path) !== null);
+    const route = served.find((one) => one.method === request.method && matched(one, path) !== null);
     if (route === undefined) return false;
     const gone = new AbortController();
     response.once("close", () => gone.abort());
-    answerOne(route, request, { query: new URLSearchParams(query), signal: gone.signal, ...matched(route, path) })
+    const sent = route.bodyOf(request);
+    answerOne(
+      route,
+      { request, sent },
+      { query: new URLSearchParams(query), signal: gone.signal, ...matched(route, path) },
+    )
+      .finally(sent.release)
       .catch((error: unknown): WebResponse => {
         log.error("page failed", { path, error: error instanceof Error ? error : undefined });
         return plain(500, "internal error: see the bot's log\n");
@@ -78,29 +87,26 @@ function matched(route: Route, path: string): Pick<WebRequest, "id"> | null {
 
 async function answerOne(
   route: Route,
-  request: IncomingMessage,
+  { request, sent }: { readonly request: IncomingMessage; readonly sent: RequestBody },
   known: Omit<WebRequest, "headers" | "body">,
 ): Promise<WebResponse> {
   const headers = headersOf(request);
   const refused = route.refuses?.(headers) ?? null;
   if (route.method === "GET" || refused !== null) request.resume();
   if (refused !== null) return refused;
-  const body = route.method === "GET" ? "" : await bodyOf(request, route.maxBodyBytes ?? formBytes);
-  if (body !== null) return route.answer({ ...known, headers, body });
-  const { tooLarge = { status: 413, headers: {}, body: "request body too large\n" } } = route;
-  return { ...tooLarge, headers: { ...tooLarge.headers, connection: "close" } };
+  const body = route.method === "GET" ? "" : await sent.read();
+  if (body === "busy") return busy;
+  if (body !== "too-large") return route.answer({ ...known, headers, body: body.toString() });
+  return (
+    route.tooLarge ?? plain(413, `request body too large: the limit is ${route.maxBodyBytes ?? formBytes} bytes\n`)
+  );
 }
 
-async function bodyOf(request: IncomingMessage, maxBodyBytes: number): Promise<string | null> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > maxBodyBytes) return null;
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString("utf8");
-}
+const busy: WebResponse = {
+  status: 503,
+  headers: { "content-type": "text/plain", "retry-after": "2" },
+  body: "other large requests are being read: try again\n",
+};
 
 function headersOf(request: IncomingMessage): ReadonlyMap<string, string> {
   const all = Object.entries(request.headersDistinct);

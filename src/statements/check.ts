@@ -1,7 +1,9 @@
 // Checks a statement with public keys alone.
+
 import { compactVerify, decodeProtectedHeader, importJWK, type JWK } from "jose";
 import { type Json, type JsonObject, mapAt, numberAt, textAt } from "../core/json.ts";
 import { plainTime } from "../core/plain-text.ts";
+import { tryJson } from "../core/read-json.ts";
 import { typeOf } from "./keys.ts";
 import { shown } from "./strict-json.ts";
 
@@ -53,7 +55,7 @@ async function signedBy(jws: string, keys: readonly Json[]): Promise<Verdict> {
   let claims: JsonObject;
   try {
     const { payload } = await compactVerify(jws, await importJWK(key as JWK, "EdDSA"), { algorithms: ["EdDSA"] });
-    claims = mapAt(JSON.parse(Buffer.from(payload).toString("utf8")) as Json);
+    claims = mapAt(tryJson(Buffer.from(payload).toString("utf8")));
   } catch {
     return invalid("Its signature is wrong: the statement or the key was changed.");
   }

@@ -1,5 +1,7 @@
 // JSON that every reader takes alike (I-JSON, RFC 7493): what people approve must be what the caller's own parser runs.
+
 import type { Json } from "../core/json.ts";
+import { jsonLimits, readJson } from "../core/read-json.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { visible } from "../core/visible.ts";
 
@@ -16,24 +18,21 @@ export function readStrictJson(written: string, what: string, maxDepth: number):
   const text = written.replace(/^\uFEFF/, "");
   if (text.includes("\uFFFD") || text.includes("\0"))
     return wrong(`${what} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");
-  let value: Json;
-  try {
-    value = JSON.parse(text) as Json;
-  } catch (error) {
-    // The parser's own words quote the text, which may hold a credential.
-    const where = /line \d+ column \d+/.exec(String(error))?.[0];
-    return wrong(`${what} is not JSON${where === undefined ? "" : `: see ${where}`}.`, "Send one JSON object.");
-  }
-  return disputed(text, what, maxDepth) ?? { value };
+  const read = readJson(text, { ...jsonLimits.usual, maxDepth });
+  if (read.kind === "json") return disputed(text, what) ?? { value: read.value };
+  if (read.kind === "over-limit")
+    return wrong(`${what} ${read.problem}.`, read.limit === "depth" ? "Send a flatter form." : "Send fewer values.");
+  return wrong(
+    `${what} is not JSON${read.position === undefined ? "" : `: see ${read.position}`}.`,
+    "Send one JSON object.",
+  );
 }
 
-function disputed(text: string, what: string, maxDepth: number): Refusal | null {
+function disputed(text: string, what: string): Refusal | null {
   const open: Set<string>[] = [];
   for (const [token, quoted, colon, number] of text.matchAll(tokens)) {
     if (token === "{" || token === "[") open.push(new Set());
     if (token === "}" || token === "]") open.pop();
-    if (open.length > maxDepth)
-      return wrong(`${what} is nested deeper than ${maxDepth} levels.`, "Send a flatter form.");
     if (number !== undefined && !isExact(number))
       return wrong(`${what} has the number ${shown(number)}, which JSON readers round.`, "Send it as a string.");
     if (quoted === undefined) continue;

@@ -134,13 +134,13 @@ test("a line is one line without colours, its secrets are hidden before it is cu
   assert.match(long, /password=\[redacted.*… \(5\d{3} characters\)$/);
 });
 
-test("lines that differ only in numbers, ids and times are one pattern", () => {
+test("lines that differ only in numbers, ids and times are one pattern", async () => {
   const texts = [
     "2026-01-05T10:00:00.123Z order 17 of 10.0.3.7 failed: 5f2c9c3e-1111-2222-3333-444455556666 deadbeef01",
     "2026-01-05T10:00:01Z order 4 of 10.0.3.8 failed: 5f2c9c3e-1111-2222-3333-444455556667 0xBEEF",
     "added feedback",
   ];
-  assert.deepEqual(patternsIn(texts, 5), [
+  assert.deepEqual(await patternsIn(texts, 5), [
     { text: "<TIME> order <N> of <IP> failed: <UUID> <HEX>", count: 2 },
     { text: "added feedback", count: 1 },
   ]);

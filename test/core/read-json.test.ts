@@ -1,9 +1,11 @@
 // The reader for JSON from outside: its limits, and that reading in slices gives what the native parser gives.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { jsonLimits, type Reviver, readJson, tryJson } from "../../src/core/read-json.ts";
 import { readLargeJson } from "../../src/core/read-large-json.ts";
+import { runs } from "../support/property-runs.ts";
 
 const small = { maxValues: 5, maxDepth: 3 };
 const readers = [
@@ -16,8 +18,16 @@ test("Guarantee (limits): JSON from outside is refused for its values or its dep
     assert.deepEqual(await read("[1,2,3,4]"), { kind: "json", value: [1, 2, 3, 4] });
     assert.deepEqual(await read("[[[1]]]"), { kind: "json", value: [[[1]]] });
     // Neither is JSON: a parser would have said so.
-    assert.deepEqual(await read("[1,2,3,4,5"), { kind: "over-limit", problem: "has more than 5 JSON values" });
-    assert.deepEqual(await read('[{"a":[{'), { kind: "over-limit", problem: "is nested deeper than 3 levels" });
+    assert.deepEqual(await read("[1,2,3,4,5"), {
+      kind: "over-limit",
+      limit: "values",
+      problem: "has more than 5 JSON values",
+    });
+    assert.deepEqual(await read('[{"a":[{'), {
+      kind: "over-limit",
+      limit: "depth",
+      problem: "is nested deeper than 3 levels",
+    });
   }
 });
 
@@ -50,7 +60,7 @@ test("reading in slices gives what the native parser gives, for JSON and for dam
       await assertSameInSlices(text, length + 1);
       await assertSameInSlices(text.slice(0, at) + edit.damage + text.slice(at + edit.cut), length + 1);
     }),
-    { numRuns: 200 },
+    { numRuns: runs(500) },
   );
 });
 

@@ -78,20 +78,24 @@ test("the workload of an alert is not its exporter", () => {
     assert.equal(alertOf(labels).workload, workload);
 });
 
-test("one alert has one key however it is written, and a wrong delivery is named", () => {
-  const keyOf = (labels, startsAt, before = "") =>
-    readDelivery(before + JSON.stringify({ alerts: [{ status: "firing", labels, startsAt }] }))[0].key;
+test("one alert has one key however it is written, and a wrong delivery is named", async () => {
+  const keyOf = async (labels, startsAt, before = "") =>
+    (await readDelivery(before + JSON.stringify({ alerts: [{ status: "firing", labels, startsAt }] })))[0].key;
   assert.equal(
-    keyOf({ a: "1", b: "2" }, "2026-12-24T14:02:00.123456789+01:00"),
-    keyOf({ b: "2", a: "1" }, "2026-12-24T13:02:00.123Z", "\uFEFF"),
+    await keyOf({ a: "1", b: "2" }, "2026-12-24T14:02:00.123456789+01:00"),
+    await keyOf({ b: "2", a: "1" }, "2026-12-24T13:02:00.123Z", "\uFEFF"),
   );
-  assert.match(readDelivery("{"), /not JSON/);
-  assert.match(readDelivery("null"), /no list/);
+  assert.match(await readDelivery("{"), /not JSON/);
+  assert.match(await readDelivery("null"), /no list/);
   assert.match(
-    readDelivery('{"alerts":[{"status":"firing","startsAt":"2026-12-24 14:02"}]}'),
+    await readDelivery('{"alerts":[{"status":"firing","startsAt":"2026-12-24 14:02"}]}'),
     /alerts\[0\] has no startsAt/,
   );
-  assert.match(readDelivery(JSON.stringify({ alerts: Array(20_001).fill({}) })), /the limit is 20000/);
+  assert.match(await readDelivery(JSON.stringify({ alerts: Array(20_001).fill({}) })), /the limit is 20000/);
+  assert.equal(await readDelivery(`[${"{},".repeat(800_000)}`), "the body has more than 1,500,000 JSON values");
+  const labels = Object.fromEntries(Array.from({ length: 1_001 }, (_, index) => [`l${index}`, "x"]));
+  const crowded = { status: "firing", startsAt: "2026-12-24T14:02:00Z", labels };
+  assert.equal(await readDelivery(JSON.stringify({ alerts: [crowded] })), "alerts[0] has more than 1000 labels");
 });
 
 test("naming the service calls its own on-call at once, and nobody twice", () => {

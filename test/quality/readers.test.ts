@@ -34,37 +34,37 @@ const real: readonly (readonly [string, string, ...string[]])[] = [
 ];
 
 for (const [name, ...expected] of real)
-  test(`${name} is read the same however it is printed`, () => {
+  test(`${name} is read the same however it is printed`, async () => {
     const text = resultOf(name);
     const coloured = text.replace(/"\w+":/g, "\u001b[34;1m$&\u001b[0m");
     const among = `{"level":"info","msg":"start"}\nUsing {a} and {"b\nINFO result: ${text}\u001b[32mDone {\u001b[0m\n`;
     for (const log of [text, oneLine(text), coloured, `\uFEFF${text.replaceAll("\n", "\r\n")}`, among]) {
-      const { tally, trouble } = readLog(log, formatOf(name), now);
+      const { tally, trouble } = await readLog(log, formatOf(name), now);
       const read = tally === null ? [] : [`${tally.passed} ${tally.warned} ${tally.failed}`, ...tally.findings];
       assert.deepEqual([...read, ...(trouble === null ? [] : [trouble])], expected);
     }
   });
 
-test("Python's NaN and Infinity are read, and the same words in a name stay", () => {
+test("Python's NaN and Infinity are read, and the same words in a name stay", async () => {
   const text = resultOf("gx-failed");
   assert.match(text, /^ +Infinity,$/m);
   const changed = text.replace("25.0", "NaN").replace("50.0", "-Infinity").replaceAll('"email"', '"NaN"');
-  assert.match(gx(changed).tally?.findings[0] ?? "", /^NaN: /);
+  assert.match((await gx(changed)).tally?.findings[0] ?? "", /^NaN: /);
 });
 
-test("Guarantee (data quality): A result that is cut off never passes, even beside a whole one", () => {
+test("Guarantee (data quality): A result that is cut off never passes, even beside a whole one", async () => {
   const passed = resultOf("gx-passed");
   for (const name of ["gx-failed", "gx-checkpoint-failed", "dbt-failed"]) {
     const text = resultOf(name).trim();
     const lastEntry = text.lastIndexOf(name.startsWith("gx") ? '"success"' : '"status"');
     for (let at = 20; at < text.length; at += 97) {
-      assert.equal(gx(`${passed}${text.slice(0, at)}`).tally, null, `${name} up to ${at}`);
-      if (at < lastEntry) assert.equal(gx(`${text.slice(at)}\n${passed}`).tally, null, `${name} from ${at}`);
+      assert.equal((await gx(`${passed}${text.slice(0, at)}`)).tally, null, `${name} up to ${at}`);
+      if (at < lastEntry) assert.equal((await gx(`${text.slice(at)}\n${passed}`)).tally, null, `${name} from ${at}`);
     }
   }
 });
 
-test("what is no result of this run names its cause", () => {
+test("what is no result of this run names its cause", async () => {
   const passed = resultOf("gx-passed");
   const cases: readonly (readonly [string, RegExp])[] = [
     ["", /^The log has no result of Great Expectations\.$/],
@@ -78,24 +78,32 @@ test("what is no result of this run names its cause", () => {
     [resultOf("gx-checkpoint-passed").replace('_validations": 2', '_validations": 3'), /only some of its validations/],
     [passed + resultOf("gx-empty"), /no expectations/],
   ];
-  for (const [log, says] of cases) assert.match(gx(log).trouble ?? "passed", says);
+  for (const [log, says] of cases) assert.match((await gx(log)).trouble ?? "passed", says);
 });
 
-test("all results of a log count, and a status that dbt may add later fails", () => {
-  assert.equal(readLog(resultOf("dbt-sources-failed") + resultOf("dbt-passed"), "dbt", now).tally?.failed, 1);
-  const { tally } = readLog(resultOf("dbt-passed").replace('"pass"', '"ROW-new"'), "dbt", now);
+test("all results of a log count, and a status that dbt may add later fails", async () => {
+  assert.equal((await readLog(resultOf("dbt-sources-failed") + resultOf("dbt-passed"), "dbt", now)).tally?.failed, 1);
+  const { tally } = await readLog(resultOf("dbt-passed").replace('"pass"', '"ROW-new"'), "dbt", now);
   assert.match(tally?.findings.join() ?? "", /^\w+ \(unknown status\)$/);
 });
 
-test("a log of nothing but brackets or one long string is read to its end", () => {
+test("a log of nothing but brackets or one long string is read to its end", async () => {
   for (const piece of ['{"a":', '{"', "{ ", '{"a":"\\'])
-    assert.match(gx(piece.repeat(50_000)).trouble ?? "", /has no result/);
+    assert.match((await gx(piece.repeat(50_000))).trouble ?? "", /has no result/);
 });
 
-test("Guarantee (data quality): No row of a table is in a result, or in a log that the bot shows", () => {
+test("Guarantee (limits): a log with an object beyond the limits names the limit and never passes", async () => {
+  const deep = `{"rows":${"[".repeat(300)}${"]".repeat(300)}}\n`;
+  assert.deepEqual(await gx(deep + resultOf("gx-passed")), {
+    tally: null,
+    trouble: "An object in the log is nested deeper than 200 levels.",
+  });
+});
+
+test("Guarantee (data quality): No row of a table is in a result, or in a log that the bot shows", async () => {
   for (const name of ["gx-failed", "gx-checkpoint-failed", "dbt-error"]) {
     assert.match(resultOf(name), rows);
-    assert.doesNotMatch(JSON.stringify(readLog(resultOf(name), formatOf(name), now)), rows);
+    assert.doesNotMatch(JSON.stringify(await readLog(resultOf(name), formatOf(name), now)), rows);
   }
   for (const text of [resultOf("gx-failed"), resultOf("gx-checkpoint-failed")]) {
     const lines = text.split("\n");

@@ -1,7 +1,9 @@
 // The bot as a person's own machine sees it: its address, what it says about signing in, and the one way to call it.
+
 import type { AgentScope } from "../../core/agent.ts";
 import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/agent-oauth.ts";
 import { type Json, numberAt, textAt } from "../../core/json.ts";
+import { jsonLimits, tryJson } from "../../core/read-json.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { WrongWords } from "../words.ts";
 
@@ -47,11 +49,7 @@ export async function callBot(
 }
 
 export function jsonIn(text: string): Json | undefined {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return undefined;
-  }
+  return tryJson(text, jsonLimits.outsideSystem);
 }
 
 /** A server's words must not steer a terminal. */

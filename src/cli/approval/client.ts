@@ -1,7 +1,8 @@
 // Calls of the approval service from a pipeline. All of them can be repeated, so a restart of the bot ends no wait.
 
-import { type Json, type JsonObject, mapAt, textAt } from "../../core/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { tryJson } from "../../core/read-json.ts";
 import { type Calling, call } from "../../integrations/https/get.ts";
 
 export interface Service {
@@ -49,18 +50,10 @@ async function once(
       answer: { why: `The bot can't be asked: ${got.why}.` },
       ...(passing.test(got.why) && { againInMs: pauseMs }),
     };
-  const body = objectIn(got.text);
+  const body = mapAt(tryJson(got.text));
   if (got.status < 300 && Object.keys(body).length > 0) return { answer: { body } };
   const said = `${textAt(body, "refusal", "message")} ${textAt(body, "refusal", "hint")}`.trim();
   const answer = { why: said || `The answer ${got.status} is not one of the approval service. Check --url.` };
   if (got.status !== 429 && got.status < 500) return { answer };
   return { answer, againInMs: Math.min(Number(got.retryAfter) * 1_000 || pauseMs, 60_000) };
-}
-
-function objectIn(text: string): JsonObject {
-  try {
-    return mapAt(JSON.parse(text) as Json);
-  } catch {
-    return {};
-  }
 }

@@ -1,5 +1,7 @@
 // The method, path and body of a call. No path that is taken leads out of the configured URL.
+
 import type { Json } from "../../core/json.ts";
+import { jsonLimits, readJson } from "../../core/read-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
@@ -41,15 +43,13 @@ export const belowUrl = (path: string): string => path.replace(/^\/(?=\?|$)/, ""
 /** Wrapped, since a body may look like a refusal. */
 export function readBody(text: string): { readonly body: Json } | Refusal {
   let isExact = true;
-  try {
-    const body: Json = JSON.parse(text, (_key, value: unknown) => {
-      if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER) isExact = false;
-      return value;
-    });
-    return isExact
-      ? { body }
-      : wrong(`The body “${text}” has a number too large to send exactly. Write it as a string.`);
-  } catch {
-    return wrong(`The body “${text}” is not JSON.`);
-  }
+  const read = readJson(text, jsonLimits.usual, (_key, value) => {
+    if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER) isExact = false;
+    return value;
+  });
+  if (read.kind === "over-limit") return wrong(`The body ${read.problem}.`);
+  if (read.kind !== "json") return wrong(`The body “${text}” is not JSON.`);
+  return isExact
+    ? { body: read.value }
+    : wrong(`The body “${text}” has a number too large to send exactly. Write it as a string.`);
 }

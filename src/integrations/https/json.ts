@@ -1,7 +1,10 @@
 // JSON calls of one outside system, with its address and credential; what goes wrong is a refusal that names the system.
+
 import { isJsonObject, type Json } from "../../core/json.ts";
+import { type JsonProblem, jsonLimits } from "../../core/read-json.ts";
+import { readLargeJson } from "../../core/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { type Calling, call } from "./get.ts";
+import { type Calling, call, tooLarge } from "./get.ts";
 import { ownWords } from "./own-words.ts";
 
 export interface JsonApiSettings {
@@ -117,8 +120,11 @@ export class JsonApi {
     if (called.kind === "unanswered")
       return isRead ? this.#away(called.why) : { kind: "unknown", says: `${system}: ${called.why}` };
     const text = withoutSecrets(called.text, this.#settings.secrets);
-    const body = parsed(text);
+    const read = await readLargeJson(text, jsonLimits.outsideSystem);
+    const body = read.kind === "json" ? read.value : null;
     const { status } = called;
+    // Of a write and of an error, the status tells enough. Plain text can have any brackets.
+    if (read.kind === "over-limit" && isRead && status < 300 && /^\s*[[{]/.test(text)) return this.#overLimit(read);
     // A server that failed in the middle may have done it.
     if (status >= 500 && !isRead) return { kind: "unknown", says: `${system} answered ${status}`, status, text };
     if (status < 300 || status === 404) return { kind: "answer", status, body, text };
@@ -168,6 +174,13 @@ export class JsonApi {
     return { kind: "refused", refusal: this.unreachable(why), why };
   }
 
+  /** Callers that asked for many things ask for fewer after `tooLarge`. That helps with values, not with depth. */
+  #overLimit({ problem, limit }: JsonProblem): JsonAnswer {
+    const why = limit === "values" ? `${tooLarge} the bot reads: it ${problem}` : `its answer ${problem}`;
+    const hint = "Nothing was done. Ask for less, or tell whoever runs it.";
+    return { kind: "refused", refusal: { ...this.unreachable(why), hint }, why };
+  }
+
   #refusalOf({ status, retryAfter, says }: { status: number; retryAfter: string; says: string }) {
     const no = (why: string) => ({ refusal: this.says(why), why, status, says });
     const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says });
@@ -176,14 +189,6 @@ export class JsonApi {
       return away(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);
     if (status === 403) return no("the bot's credential has no right to do this");
     return (status >= 500 ? away : no)(`it answered ${status}${says === "" ? "" : ` (${says})`}`);
-  }
-}
-
-function parsed(text: string): Json | null {
-  try {
-    return text === "" ? null : (JSON.parse(text) as Json);
-  } catch {
-    return null;
   }
 }
 

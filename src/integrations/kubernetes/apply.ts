@@ -1,8 +1,10 @@
 // A server-side apply as kubectl makes it: fields that client-side appliers declared are taken over, and go with the manifest.
+
 import { canonicalJson } from "../../core/digest.ts";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json.ts";
 import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
+import { jsonLimits } from "../../core/read-json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { annotationManager, applyManager, takenOver, withoutEarlier } from "../../kubernetes/field-managers.ts";
 import { mergePatchOf } from "../../kubernetes/merge-patch.ts";
@@ -131,7 +133,7 @@ function withAnnotation({ apiVersion = "", kind = "", metadata }: KubeObject, ap
 
 /** null for what is no manifest: a webhook may have put other words there. */
 function asManifest(sent: string): string | null {
-  const manifest = parsed(sent);
+  const manifest = parsed(sent, jsonLimits.cluster);
   if (!isJsonObject(manifest)) return null;
   const { uid: _uid, resourceVersion: _version, ...metadata } = mapAt(manifest, "metadata");
   const { [requestAnnotation]: _request, ...annotations } = mapAt(metadata, "annotations");

@@ -1,5 +1,5 @@
 // How one cluster is reached: server, credentials and one shared dispatcher, from a kubeconfig context or the pod's account.
-import { readFileSync } from "node:fs";
+
 import type { RequestOptions } from "node:https";
 import { dirname, resolve } from "node:path";
 import { type Cluster, KubeConfig, loadYaml } from "@kubernetes/client-node";
@@ -7,6 +7,7 @@ import { Agent, type Dispatcher, ProxyAgent } from "undici";
 import type { ClusterConfig } from "../../core/config.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json.ts";
 import { textOrThrow } from "../../core/written.ts";
+import { readLimited } from "../../files/read-limited.ts";
 
 export interface Endpoint {
   readonly server: string;
@@ -71,7 +72,7 @@ function load(access: ClusterConfig["access"]): KubeConfig {
   if (access.kind === "in-cluster") config.loadFromCluster();
   else if (access.file === null) config.loadFromDefault();
   else {
-    config.loadFromString(textOrThrow(readFileSync(access.file), access.file));
+    config.loadFromString(textOrThrow(readLimited(access.file), access.file));
     config.makePathsAbsolute(dirname(access.file));
   }
   if (access.kind === "kubeconfig" && access.context !== null) {
@@ -137,7 +138,8 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
     const { url, certificateAuthority } = publicServer;
     return {
       server: url,
-      certificateAuthority: certificateAuthority === undefined ? authority : readFileSync(certificateAuthority, "utf8"),
+      certificateAuthority:
+        certificateAuthority === undefined ? authority : readLimited(certificateAuthority).toString(),
     };
   }
   const { server, tlsServerName = "", proxyUrl = "" } = cluster;
@@ -151,7 +153,7 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
 /** From the kubeconfig itself or from the file that it names. */
 function authorityOf(cluster: { readonly caData?: string; readonly caFile?: string }): string | null {
   if (cluster.caData !== undefined && cluster.caData !== "") return Buffer.from(cluster.caData, "base64").toString();
-  return cluster.caFile === undefined || cluster.caFile === "" ? null : readFileSync(cluster.caFile, "utf8");
+  return cluster.caFile === undefined || cluster.caFile === "" ? null : readLimited(cluster.caFile).toString();
 }
 
 const loopback: ReadonlySet<string> = new Set(["127.0.0.1", "[::1]", "localhost"]);

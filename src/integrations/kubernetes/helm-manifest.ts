@@ -1,18 +1,25 @@
 // The manifest of a Helm release. Helm keeps the release as JSON, gzipped and in base64 (helm pkg/storage/driver/util.go).
+
 import { gunzipSync } from "node:zlib";
 import { isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
+import { type JsonResult, notJson, readJson } from "../../core/read-json.ts";
 
 export const mostReleaseBytes = 16_000_000;
 
-/** From `data.release` of its Secret, secrets included. Null where it is unreadable or too large. */
-export function helmReleaseIn(base64: string): JsonObject | null {
+/** From `data.release` of its Secret, secrets included. */
+export function readHelmRelease(base64: string): JsonResult {
   try {
     const packed = Buffer.from(Buffer.from(base64, "base64").toString(), "base64");
-    const release: unknown = JSON.parse(gunzipSync(packed, { maxOutputLength: mostReleaseBytes }).toString());
-    return isJsonObject(release) ? release : null;
+    return readJson(gunzipSync(packed, { maxOutputLength: mostReleaseBytes }).toString());
   } catch {
-    return null;
+    return notJson;
   }
+}
+
+/** Null where it is unreadable or too large. */
+export function helmReleaseIn(base64: string): JsonObject | null {
+  const read = readHelmRelease(base64);
+  return read.kind === "json" && isJsonObject(read.value) ? read.value : null;
 }
 
 /** The documents of these kinds, and never the release's values. Null where it is unreadable. */

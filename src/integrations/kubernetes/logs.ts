@@ -73,7 +73,7 @@ async function tailOf(
     );
   }
   if (stream.status !== 200) {
-    const text = await collect(stream.chunks);
+    const text = (await collect(stream.chunks)) ?? "";
     const { status, header } = stream;
     return refusalOf(api.cluster, { kind: "answer", status, header, text, body: parsed(text) }, path);
   }

@@ -1,7 +1,9 @@
 // Keeps a cache like the server's collection: a paged list, then a watch, for ever, whatever goes wrong.
+
 import { isJsonObject, type JsonObject, listAt, textAt } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { jsonLimits } from "../../core/read-json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { BackOff } from "./back-off.ts";
@@ -75,9 +77,10 @@ export async function reflect(parts: ReflectorParts, signal: AbortSignal): Promi
 
 async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
   let page = "";
+  let limit = pageSize;
   parts.sink.listing();
   while (true) {
-    const query: Record<string, string> = { limit: String(pageSize), ...selectorOf(parts) };
+    const query: Record<string, string> = { limit: String(limit), ...selectorOf(parts) };
     if (page !== "") query.continue = page;
     const form = parts.isMetadataOnly ? metadataOnly("PartialObjectMetadataList") : {};
     const ask = {
@@ -86,10 +89,15 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
       query,
       deadlineMs: parts.api.timing.callMs,
       signal,
+      limits: jsonLimits.clusterAnyDepth,
       ...form,
     } as const;
     const answer = await parts.api.send(ask);
     if (isRefusal(answer)) return broken(0, answer.message, null);
+    if (answer.kind === "no-answer" && answer.isOverLimit === true && limit > 1) {
+      limit = Math.ceil(limit / 5);
+      continue;
+    }
     if (answer.kind === "no-answer") return broken(0, answer.says, null);
     if (isExpired(answer)) return { kind: "wait", version: null, end: { kind: "expired" } };
     if (answer.status !== 200 || !isJsonObject(answer.body)) {

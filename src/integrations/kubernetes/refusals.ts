@@ -42,6 +42,12 @@ function placeOf(path: string): string {
 }
 
 export function unreachable(cluster: string, failure: NoAnswer | Answer): Refusal {
+  if (failure.kind === "no-answer" && failure.isOverLimit === true)
+    return refuse(
+      "cluster-unreachable",
+      `Can't read the answer of cluster ${cluster}: it ${failure.says}.`,
+      "Ask for fewer objects, or use kubectl for this one.",
+    );
   const why = failure.kind === "no-answer" ? failure.says : `HTTP ${failure.status}`;
   return refuse(
     "cluster-unreachable",

@@ -1,7 +1,10 @@
 // The one HTTP function of the adapter: deadline, credentials, user agent; an answer, or why there is none.
+
 import type { Dispatcher } from "undici";
 import type { Json } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { type JsonLimits, jsonLimits, tryJson } from "../../core/read-json.ts";
+import { readLargeJson } from "../../core/read-large-json.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
 import { retryAfterMs } from "./retry-after.ts";
@@ -18,6 +21,8 @@ export interface Ask {
   /** Until the headers of a stream, or the whole of an answer. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
+  /** Default: `jsonLimits.cluster`, and any depth for tables and metadata. */
+  readonly limits?: JsonLimits;
 }
 
 export interface Answer {
@@ -43,6 +48,8 @@ export interface NoAnswer {
   readonly kind: "no-answer";
   readonly mayHaveLanded: boolean;
   readonly says: string;
+  /** An answer came and was not read. `says` completes "Its answer …". */
+  readonly isOverLimit?: true;
 }
 
 /** Set just before the call is handed to the connection. */
@@ -50,8 +57,8 @@ interface Sending {
   begun: boolean;
 }
 
-/** An answer above this is a fault of the server: the largest object is some 3 MB, a page of 500 of them not asked for. */
-const maxAnswerBytes = 128 * 2 ** 20;
+/** The largest object is some 3 MB. An answer takes four times its size while it is read. */
+export const maxAnswerBytes = 48 * 2 ** 20;
 
 /** Errors of the connection itself, before a byte of the call could leave. */
 const beforeSending =
@@ -93,10 +100,14 @@ export class ClusterHttp {
   }
 
   async #sendOnce(ask: Ask): Promise<Answer | NoAnswer> {
-    return await this.#within(ask, async (signal, sending) => {
+    return await this.#within(ask, async (signal, sending): Promise<Answer | NoAnswer> => {
       const data = await this.#dispatch(ask, signal, sending);
       const text = await collect(data.body);
-      return { kind: "answer", status: data.statusCode, header: headerOf(data), text, body: parsed(text) };
+      if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
+      const read = await readLargeJson(text, limitsOf(ask), { reviver: reviverFor(text) });
+      if (read.kind === "over-limit") return overLimit(read.problem);
+      const body = read.kind === "json" ? read.value : undefined;
+      return { kind: "answer", status: data.statusCode, header: headerOf(data), text, body };
     });
   }
 
@@ -183,13 +194,19 @@ export function turnedAwayMs(path: string, answer: Answer): number | null {
   return Math.max(retryAfterMs(answer) ?? 0, 100);
 }
 
-/** The text of a stream, up to the limit of an answer. */
-export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+const overLimit = (says: string): NoAnswer => ({ kind: "no-answer", mayHaveLanded: true, says, isOverLimit: true });
+
+/** The `managedFields` in metadata are as deep as their object. */
+const limitsOf = ({ limits, accept = "" }: Ask): JsonLimits =>
+  limits ?? (accept.includes(";as=") ? jsonLimits.clusterAnyDepth : jsonLimits.cluster);
+
+/** The text of a stream; null beyond the limit of an answer. */
+export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string | null> {
   const parts: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of chunks) {
     size += chunk.length;
-    if (size > maxAnswerBytes) throw new Error("answer too large");
+    if (size > maxAnswerBytes) return null;
     parts.push(chunk);
   }
   return Buffer.concat(parts).toString("utf8");
@@ -198,13 +215,11 @@ export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string
 const longInteger = /[[:,]\s*-?\d{16}/;
 
 /** Integers that JavaScript would round, as 64-bit ids of custom resources, are texts with the server's own digits. */
-export function parsed(text: string): Json | undefined {
-  try {
-    return JSON.parse(text, longInteger.test(text) ? unrounded : undefined) as Json;
-  } catch {
-    return undefined;
-  }
+export function parsed(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
+  return tryJson(text, limits, reviverFor(text));
 }
+
+const reviverFor = (text: string) => (longInteger.test(text) ? unrounded : undefined);
 
 function unrounded(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
   const { source = "" } = context ?? {};

@@ -1,10 +1,12 @@
 // One watch connection: events line by line until it ends, and how it ended.
+
 import { isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { jsonLimits } from "../../core/read-json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { isExpired } from "./refusals.ts";
-import { type Answer, collect, parsed, type Stream } from "./request.ts";
+import { type Answer, collect, maxAnswerBytes, parsed, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
 export interface WatchEvent {
@@ -58,7 +60,7 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
 async function refused(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
   const over = new AbortController();
   void clock.wait(api.timing.callMs, over.signal).then(() => stream.cancel());
-  const text = await collect(stream.chunks).catch(() => "");
+  const text = (await collect(stream.chunks).catch(() => null)) ?? "";
   over.abort();
   const answer: Answer = { kind: "answer", status: stream.status, header: stream.header, text, body: parsed(text) };
   if (isExpired(answer)) return { kind: "expired" };
@@ -83,6 +85,7 @@ async function watchSilence(
 
 async function readEvents(stream: Stream, line: (text: string) => WatchEnd | null): Promise<WatchEnd> {
   let rest: Uint8Array[] = [];
+  let restBytes = 0;
   const chunks = stream.chunks[Symbol.asyncIterator]();
   while (true) {
     const step = await chunks.next().catch(() => null);
@@ -95,15 +98,18 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
       const ended = line(Buffer.concat(rest).toString("utf8"));
       if (ended !== null) return ended;
       rest = [];
+      restBytes = 0;
       from = end + 1;
     }
     if (from < step.value.length) rest.push(step.value.subarray(from));
+    restBytes += step.value.length - from;
+    if (restBytes > maxAnswerBytes) return { kind: "broken", status: 0, says: "an event is too large", waitMs: null };
   }
 }
 
 function handle(line: string, event: (event: WatchEvent) => void): WatchEnd | null {
   if (line === "") return null;
-  const value = parsed(line);
+  const value = parsed(line, jsonLimits.clusterAnyDepth);
   const object = isJsonObject(value) ? value.object : undefined;
   const type = textAt(value, "type");
   if (!isJsonObject(object)) return { kind: "broken", status: 0, says: "not a watch event", waitMs: null };

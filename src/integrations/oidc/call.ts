@@ -1,6 +1,8 @@
 // The one way out to a provider: checked addresses, no redirects, a limited answer, and the authority of the settings.
+
 import type { CustomFetch } from "openid-client";
 import { Agent, request } from "undici";
+import { checkJsonLimits, tryJson } from "../../core/read-json.ts";
 import { addressProblem } from "./address.ts";
 import type { ProviderSettings } from "./settings.ts";
 
@@ -59,8 +61,12 @@ async function answerOf(address: string, options: Options): Promise<Response> {
     if (size > mostBytes) throw new CallError(`answered with more than ${mostBytes / 1024} KiB`);
     parts.push(part);
   }
+  const bytes = Buffer.concat(parts);
+  // The SDK parses it.
+  const overLimit = checkJsonLimits(bytes.toString());
+  if (overLimit !== null) throw new CallError(`gave an answer that ${overLimit.problem}`);
   const type = headers["content-type"];
-  return new Response(new Uint8Array(Buffer.concat(parts)), {
+  return new Response(new Uint8Array(bytes), {
     status: statusCode,
     headers: typeof type === "string" ? { "content-type": type } : {},
   });
@@ -83,10 +89,7 @@ function codeOf(error: unknown): string {
  * Source: docs.slack.dev/reference/methods/openid.connect.token.
  */
 async function asOAuth(answer: Response): Promise<Response> {
-  const body: unknown = await answer
-    .clone()
-    .json()
-    .catch(() => null);
+  const body = tryJson(await answer.clone().text());
   if (typeof body !== "object" || body === null || !("ok" in body) || body.ok !== false) return answer;
   const error = "error" in body && typeof body.error === "string" ? body.error : "unknown_error";
   return Response.json({ error }, { status: 400 });

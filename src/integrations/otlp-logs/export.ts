@@ -1,7 +1,9 @@
 // Records as OpenTelemetry logs: OTLP over HTTP with JSON.
 // Source: opentelemetry.io/docs/specs/otlp/#otlphttp, opentelemetry-proto logs.proto
+
 import type { AuditRecord } from "../../core/audit.ts";
 import { at, type Json, textAt } from "../../core/json.ts";
+import { tryJson } from "../../core/read-json.ts";
 import { call } from "../https/get.ts";
 
 export interface OtlpLogsSettings {
@@ -57,11 +59,7 @@ function rejectedIn(text: string): RejectedLogs | null {
 
 /** An answer without a body, or with another one than JSON, says that all is well by its status. */
 function partialSuccessIn(text: string): Json | undefined {
-  try {
-    return at(JSON.parse(text) as Json, "partialSuccess");
-  } catch {
-    return undefined;
-  }
+  return at(tryJson(text), "partialSuccess");
 }
 
 const text = (key: string, stringValue: string) => ({ key, value: { stringValue } });

@@ -1,7 +1,9 @@
 // A call to Slack whose headers are looked at too: for `doctor`, which asks what the clients hide.
+
 import type { Json } from "../../core/json.ts";
 import { at, isJsonObject, textAt } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { tryJson } from "../../core/read-json.ts";
 import { apiBase } from "./clients.ts";
 import type { Method } from "./scopes.ts";
 
@@ -33,7 +35,8 @@ export async function examine(
       signal: AbortSignal.timeout(deadlineMs),
     });
     const seenAt = (sentAt + of.clock.now()) / 2;
-    const body: unknown = await answer.json();
+    const body = tryJson(await answer.text());
+    if (body === undefined) throw new SyntaxError("the answer is not JSON");
     const known = isJsonObject(body) ? body : {};
     const scopes = answer.headers.get("x-oauth-scopes");
     const date = Date.parse(answer.headers.get("date") ?? "");

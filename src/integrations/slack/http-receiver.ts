@@ -1,9 +1,11 @@
 // HTTP mode: Bolt's own check of each request, and before it a check that the timestamp is not from the future.
+
 import { createSecretKey } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { HTTPReceiver } from "@slack/bolt";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { slackBodyReader } from "./http-body.ts";
 import { slackLogger } from "./logger.ts";
 
 export const slackPath = "/slack/events";
@@ -34,6 +36,7 @@ export function httpReceiver(settings: HttpSettings): HTTPReceiver {
     }),
   });
   const verify = receiver.requestListener;
+  const readBody = slackBodyReader();
   receiver.requestListener = (request, response) => {
     const isSlacks = request.url?.startsWith(slackPath) === true;
     if (!isSlacks && settings.beside?.(request, response) === true) return;
@@ -46,10 +49,18 @@ export function httpReceiver(settings: HttpSettings): HTTPReceiver {
       request.resume();
       return;
     }
-    verify(request, response);
+    // Bolt reads no other body: it throws, and its server answers 404.
+    if (!isEvent(request)) return verify(request, response);
+    readBody(request, response)
+      .then((isRead) => isRead && verify(request, response))
+      .catch(() => response.destroy());
   };
   return receiver;
 }
+
+/** As Bolt routes. */
+const isEvent = ({ method, url = "" }: IncomingMessage): boolean =>
+  method === "POST" && (url === slackPath || URL.parse(url, "http://localhost")?.pathname === slackPath);
 
 /** Within five minutes on either side, and written as plain digits. */
 export function isFresh(timestamp: string | readonly string[], nowMs: number): boolean {

@@ -1,6 +1,8 @@
 // Answers by response_url: five times within thirty minutes, so only for answers that come soon.
-import { at, type Json, textAt } from "../../core/json.ts";
+
+import { at, textAt } from "../../core/json.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { tryJson } from "../../core/read-json.ts";
 import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;
@@ -30,10 +32,6 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
 
 /** Slack may say no with a status of 200, as everywhere in its API; what is not JSON, such as "ok", says no more than the status. */
 function codeOf(body: string): string | null {
-  try {
-    const answer = JSON.parse(body) as Json;
-    return at(answer, "ok") === false ? textAt(answer, "error") : null;
-  } catch {
-    return null;
-  }
+  const answer = tryJson(body);
+  return at(answer, "ok") === false ? textAt(answer, "error") : null;
 }

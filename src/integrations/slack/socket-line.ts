@@ -1,10 +1,14 @@
 // One socket to Slack: opened, watched for its end and for Slack's announcement of it, closed.
+
 import { type App, SocketModeReceiver } from "@slack/bolt";
+import { mapAt } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { checkJsonLimits, tryJson } from "../../core/read-json.ts";
 import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
+import { ignoreStalls, pongWithinMs } from "./pong-timeout.ts";
 import { within } from "./within.ts";
 
 export interface LineSettings {
@@ -30,12 +34,6 @@ export type Opened =
   | { readonly kind: "end"; readonly code: string };
 
 const helloMs = 10_000;
-/**
- * So long without a pong, and the SDK closes the socket. It looks before it reads what came meanwhile: a process that stood still for
- * longer (a busy machine, its share of CPU used up) would close all of its sockets at once, and Slack repeats no command. Slack itself
- * waits three seconds for an answer.
- */
-const pongWithinMs = 3_000;
 
 export async function openLine(settings: LineSettings, app: App | null): Promise<Opened> {
   const { clock, log } = settings;
@@ -47,7 +45,7 @@ export async function openLine(settings: LineSettings, app: App | null): Promise
     installerOptions: { clientOptions: { ...webOptions(settings), timeout: 5_000, retryConfig: { retries: 0 } } },
   });
   if (app !== null) receiver.init(app);
-  const line = watch(receiver);
+  const line = watch(receiver, log);
   let goodbye: string | null = null;
   void line.leaving.then((reason) => {
     goodbye = reason;
@@ -71,15 +69,18 @@ export async function openLine(settings: LineSettings, app: App | null): Promise
  * The SDK closes a socket as soon as Slack says that it is going to: what Slack sends until then, and answers to what it sent
  * before, would be lost. So its own listener does not hear of it.
  */
-function watch(receiver: SocketModeReceiver): Line {
+function watch(receiver: SocketModeReceiver, log: Log): Line {
   const { client } = receiver;
   const lost = Promise.withResolvers<void>();
   const leaving = Promise.withResolvers<string>();
   client.on("disconnected", () => lost.resolve());
+  client.once("connected", () => client.websocket && ignoreStalls(client.websocket));
   const own = client.listeners("ws_message");
   client.removeAllListeners("ws_message");
   let appSockets: number | null = null;
   client.on("ws_message", (data: unknown, isBinary: unknown) => {
+    const overLimit = typeof data === "string" ? checkJsonLimits(data) : null;
+    if (overLimit !== null) return log.warn("a message of Slack was dropped", { problem: overLimit.problem });
     const said = typeof data === "string" && data.length < 4_096 ? aboutSockets(data) : null;
     if (said?.kind === "goodbye") return leaving.resolve(said.reason);
     if (said?.kind === "hello") appSockets = said.count;
@@ -94,14 +95,10 @@ type AboutSockets =
 
 /** docs.slack.dev/apis/events-api/using-socket-mode */
 function aboutSockets(text: string): AboutSockets | null {
-  try {
-    const { type, reason, num_connections: count } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    if (type === "hello") return { kind: "hello", count: typeof count === "number" ? count : null };
-    if (type !== "disconnect") return null;
-    return { kind: "goodbye", reason: typeof reason === "string" ? reason : "no reason" };
-  } catch {
-    return null;
-  }
+  const { type, reason, num_connections: count } = mapAt(tryJson(text));
+  if (type === "hello") return { kind: "hello", count: typeof count === "number" ? count : null };
+  if (type !== "disconnect") return null;
+  return { kind: "goodbye", reason: typeof reason === "string" ? reason : "no reason" };
 }
 
 /** Closing resolves only when the peer closes too: nobody waits for it. */

@@ -1,6 +1,5 @@
 // Every outside system that the configuration names, opened: its address, credential and certificates in one place.
 
-import { readFileSync } from "node:fs";
 import type { Config } from "../../core/config.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { BrokerAddress, OpenBroker } from "../../core/ports/broker.ts";
@@ -15,6 +14,7 @@ import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import { readLimited } from "../../files/read-limited.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
 import type { AnySystem, Configured } from "./define.ts";
@@ -182,7 +182,7 @@ function filledIn({ called, url, tokenEnv }: Configured<unknown>, named: Named) 
 
 function certificatesIn(file: string, called: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return readLimited(file).toString();
   } catch (cause) {
     throw new Error(`${file}, the caFile of the ${called}, cannot be read.`, { cause });
   }

@@ -1,8 +1,11 @@
 // VictoriaLogs as the bot knows it. Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
+
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
 import type { Kept, Sought } from "../../core/ports/log-search.ts";
+import { tryJson } from "../../core/read-json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as s from "../../core/settings.ts";
+import { timeSlices } from "../../core/turns.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
@@ -99,17 +102,13 @@ async function rowsOf(api: JsonApi, ask: JsonAsk): Promise<readonly Json[] | Ref
   const answer = await api.send(ask);
   if (answer.kind === "refused") return answer.refusal;
   if (answer.kind === "unknown" || answer.status === 404) return api.unreachable("its answer is not understood");
-  const rows = answer.text
-    .split("\n")
-    .filter((line) => line !== "")
-    .map(parsed);
-  return rows.every(isJsonObject) ? rows : api.unreachable("its answer is not understood");
-}
-
-function parsed(line: string): Json {
-  try {
-    return JSON.parse(line) as Json;
-  } catch {
-    return null;
+  const rows: Json[] = [];
+  const pause = timeSlices();
+  for (const [line] of answer.text.matchAll(/[^\n]+/g)) {
+    const row = tryJson(line);
+    if (!isJsonObject(row)) return api.unreachable("its answer is not understood");
+    rows.push(row);
+    await pause();
   }
+  return rows;
 }

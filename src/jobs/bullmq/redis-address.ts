@@ -1,6 +1,7 @@
 // The address of Redis: what REDIS_URL says, read strictly, and what may be printed of it.
-import { readFileSync } from "node:fs";
+
 import type { ConnectionOptions } from "node:tls";
+import { readLimited } from "../../files/read-limited.ts";
 
 export interface Node {
   readonly host: string;
@@ -136,7 +137,7 @@ function tlsOf(given: ReadonlyMap<string, string>, caFile: string | null, name: 
 
 function contentsOf(file: string, what: string, name: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return readLimited(file).toString();
   } catch (cause) {
     throw new Error(`Can't read ${file}, which ${name} names as ${what}.`, { cause });
   }

@@ -3,6 +3,7 @@
 import { fits } from "../../core/glob.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
 import { type Kind, type Locator, labelsOf } from "../../core/kube.ts";
+import { tryJson } from "../../core/read-json.ts";
 import { fieldDifferences } from "../diff.ts";
 import { lastAppliedAnnotation, meaningOf } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";
@@ -56,12 +57,8 @@ function declaredBy(live: JsonObject, manager: string): JsonObject {
     !entries.some((one) => owns(mapAt(one, "fieldsV1"), ["f:metadata", "f:annotations", `f:${lastAppliedAnnotation}`]))
   )
     return {};
-  try {
-    return mapAt(JSON.parse(textAt(live, "metadata", "annotations", lastAppliedAnnotation)));
-  } catch {
-    // The annotation of a Secret is redacted.
-    return {};
-  }
+  // The annotation of a Secret is redacted, and so no JSON.
+  return mapAt(tryJson(textAt(live, "metadata", "annotations", lastAppliedAnnotation)));
 }
 
 /** How the paths begin that the app may ignore. A rule that is not a plain pointer may cover any. */

@@ -1,8 +1,10 @@
 // `/mcp` on the bot's listener: who may speak is decided here, before a body is read and before the SDK is loaded.
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import type { AgentScope } from "../../core/agent.ts";
 import type { Bearer } from "../../core/ports/agents.ts";
+import { type BodyBudget, bodyBudget, type RequestBody } from "../../core/request-body.ts";
 import type { Answering, WebRequest, WebResponse } from "../route.ts";
 import { readBody } from "./body.ts";
 import { foreignRefusal, ownNameOf, rejection, sessionHeaders } from "./gate.ts";
@@ -31,6 +33,8 @@ const inProcess = "http://localhost/mcp";
 
 interface Door extends EndpointSettings {
   readonly protocol: () => Promise<Protocol>;
+  /** One for the calls of all people. */
+  readonly bodyOf: BodyBudget;
   readonly stopping: AbortSignal;
   /** Requests that are not answered yet, each with its person. */
   readonly open: Map<ServerResponse, string>;
@@ -44,7 +48,8 @@ export function mcpEndpoint(settings: EndpointSettings): Endpoint {
     loaded ??= import("./protocol.ts").then(({ openProtocol }) => openProtocol(settings));
     return loaded;
   };
-  const door: Door = { ...settings, protocol, stopping: stopping.signal, open: new Map() };
+  const bodyOf = bodyBudget(settings.maxBodyBytes);
+  const door: Door = { ...settings, protocol, bodyOf, stopping: stopping.signal, open: new Map() };
   return {
     answer(request, response) {
       if (!/^\/mcp\/?(\?|$)/.test(request.url ?? "")) return false;
@@ -69,8 +74,9 @@ async function serve(door: Door, request: IncomingMessage, response: ServerRespo
     request.resume();
     response.writeHead(status, headers).end(body);
   };
+  const sent = door.bodyOf(request);
   try {
-    const refused = await answerOne(door, { request, response, hungUp: hungUp.signal });
+    const refused = await answerOne(door, { request, response, sent, hungUp: hungUp.signal });
     if (refused !== null) send(refused);
   } catch (error) {
     if (hungUp.signal.aborted || request.socket.destroyed) return;
@@ -78,6 +84,7 @@ async function serve(door: Door, request: IncomingMessage, response: ServerRespo
     if (response.headersSent) response.destroy();
     else send(rejection(500, "Internal error: see the bot's log.", -32_603));
   } finally {
+    sent.release();
     door.open.delete(response);
   }
 }
@@ -85,11 +92,12 @@ async function serve(door: Door, request: IncomingMessage, response: ServerRespo
 interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
+  readonly sent: RequestBody;
   readonly hungUp: AbortSignal;
 }
 
 /** null: it is answered. */
-async function answerOne(door: Door, { request, response, hungUp }: Exchange): Promise<WebResponse | null> {
+async function answerOne(door: Door, { request, response, sent, hungUp }: Exchange): Promise<WebResponse | null> {
   const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
   const bearer = await admitted(door, headers, new URL(request.url ?? "", inProcess).searchParams);
   if ("status" in bearer) return bearer;
@@ -102,7 +110,7 @@ async function answerOne(door: Door, { request, response, hungUp }: Exchange): P
   if ([...door.open.values()].filter((one) => one === person).length >= mostOpenRequests)
     return adding(soon, rejection(429, `You have ${mostOpenRequests} calls under way. Wait until one is answered.`));
   door.open.set(response, person);
-  const body = await readBody(request, door.maxBodyBytes);
+  const body = await readBody(sent, door.maxBodyBytes);
   if ("status" in body) return body;
   const needed = (Array.isArray(body.json) ? body.json : [body.json]).map(scopeOf);
   const missing = needed.find((scope) => scope !== null && !bearer.scopes.includes(scope)) ?? null;

@@ -1,7 +1,8 @@
 // The database's address: what DATABASE_URL says, read strictly, and what may be printed of it.
-import { readFileSync } from "node:fs";
+
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
+import { readLimited } from "../../files/read-limited.ts";
 
 export interface Address {
   readonly host: string;
@@ -125,7 +126,7 @@ function isHere(host: string): boolean {
 
 function contentsOf(file: string, what: string, name: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return readLimited(file).toString();
   } catch (cause) {
     throw new Error(`Can't read ${file}, which ${name} names as ${what}.`, { cause });
   }

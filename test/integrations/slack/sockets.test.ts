@@ -102,12 +102,12 @@ test("sockets that were lost together come back at once, and apart, so that they
   assert.ok(second - first >= apartMs);
 });
 
-test("a process that stood still for a moment keeps its sockets: both would be lost at once", async (t) => {
+test("Guarantee (limits): a process that stood still for longer than the pong timeout keeps its sockets to Slack", async (t) => {
   const { bench, clock, slack } = await arrive(t);
   clock.jump(apartMs);
   await sockets(bench, 2);
   await pongs(4);
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_700);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_200);
   await pongs(4);
   assert.equal(slack.calls().filter(({ method }) => method === "apps.connections.open").length, 2);
 });

@@ -3,6 +3,7 @@
 import { isJsonObject, type JsonObject, listAt, textAt } from "../../../core/json.ts";
 import { fullName, requestAnnotation } from "../../../core/kube.ts";
 import { objectChanges } from "../../../core/plan.ts";
+import { readJson } from "../../../core/read-json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { comparable } from "../../../kubernetes/drifted.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
@@ -49,15 +50,13 @@ export function declarations(here: InCluster, kinds: readonly string[]): (live: 
 function lastApplied(live: Live): Found {
   const text = annotation(live, lastAppliedAnnotation);
   if (text === "") return null;
-  try {
-    const manifest: unknown = JSON.parse(text);
-    // Operators copy their own resource's annotations to what they create.
-    return isJsonObject(manifest) && manifest.kind === live.ref.kind.kind
-      ? { manifest, source: "its last applied manifest" }
-      : null;
-  } catch {
-    return `${titleOf(live.ref)}: its last-applied annotation is not JSON.`;
-  }
+  const read = readJson(text);
+  if (read.kind !== "json") return `${titleOf(live.ref)}: its last-applied annotation ${read.problem}.`;
+  const manifest = read.value;
+  // Operators copy their own resource's annotations to what they create.
+  return isJsonObject(manifest) && manifest.kind === live.ref.kind.kind
+    ? { manifest, source: "its last applied manifest" }
+    : null;
 }
 
 async function appliedByBot({ ports }: InCluster, live: Live): Promise<Found> {

@@ -1,18 +1,22 @@
 // Lines of logs as people read them in a chat: on one line, without colours, and cut where they are very long.
+
 import type { LogPattern } from "../../../core/ports/log-search.ts";
+import { redactedStart } from "../../../core/redacted-start.ts";
 import { redact } from "../../../core/secrets.ts";
+import { mapInSlices } from "../../../core/turns.ts";
 import { withoutColours } from "../../../core/without-colours.ts";
 
 const charsMost = 300;
 
 export function plainLine(text: string): string {
-  const line = withoutColours(text)
-    .replaceAll(/[\s\p{Cc}]+/gu, " ")
-    .trim();
-  // Before it is cut: half a secret has no shape.
-  const clean = redact(line);
-  if (clean.length <= charsMost) return clean;
-  return `${clean.slice(0, charsMost).toWellFormed()}… (${clean.length} characters)`;
+  const { start, isWhole } = redactedStart(text, charsMost, clean);
+  if (isWhole && start.length <= charsMost) return start;
+  return `${start.slice(0, charsMost).toWellFormed()}… (${(isWhole ? start : text).length} characters)`;
+}
+
+function clean(text: string): string {
+  const line = withoutColours(text).replaceAll(/[\s\p{Cc}]+/gu, " ");
+  return redact(line.trim());
 }
 
 /** What differs between lines that say the same: the first that fits is taken. */
@@ -25,10 +29,10 @@ const varying: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** For servers that find no patterns by themselves. */
-export function patternsIn(texts: readonly string[], most: number): readonly LogPattern[] {
+export async function patternsIn(texts: readonly string[], most: number): Promise<readonly LogPattern[]> {
   const counts = new Map<string, number>();
-  for (const text of texts) {
-    const pattern = varying.reduce((line, [each, name]) => line.replaceAll(each, name), plainLine(text));
+  for (const text of await mapInSlices(texts, plainLine)) {
+    const pattern = varying.reduce((line, [each, name]) => line.replaceAll(each, name), text);
     counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
   }
   const found = [...counts].map(([text, count]) => ({ text, count }));

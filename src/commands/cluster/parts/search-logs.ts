@@ -29,7 +29,7 @@ export async function searchLogs(logs: LogSearch, sought: Sought): Promise<Found
   if (isRefusal(lines)) return lines;
   const more = own === null && lines.found.length >= linesMost ? await logs.lines(sought, looked) : lines;
   const texts = isRefusal(more) ? [] : more.found.map(({ text }) => text);
-  const patterns = own ?? { found: patternsIn(texts, patternsMost), warnings: [] };
+  const patterns = own ?? { found: await patternsIn(texts, patternsMost), warnings: [] };
   const warnings = [lines, minutes, patterns, more].flatMap((one) => (isRefusal(one) ? [one.message] : one.warnings));
   const total = isRefusal(minutes) ? 0 : minutes.found.reduce((sum, count) => sum + count, 0);
   return {

@@ -1,7 +1,9 @@
 // From a Job's log to its result. Whatever is not a whole result of this very run is trouble.
+
 import { at, type JsonObject } from "../../../core/json.ts";
 import type { Tally, Validation } from "../../../core/quality.ts";
 import { redact } from "../../../core/secrets.ts";
+import { mapInSlices } from "../../../core/turns.ts";
 import { dbt } from "./dbt.ts";
 import { documentsIn } from "./documents.ts";
 import { greatExpectations } from "./great-expectations.ts";
@@ -22,12 +24,16 @@ const notJson = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_expectations
 export const noResult = (trouble: string): Result => ({ tally: null, trouble });
 
 /** All results in the log count together, and one of them must have the format. */
-export function readLog(log: string, format: Format, startedAt: number): Result {
-  const { whole, rest } = documentsIn(log);
-  const read = whole.map((document) => ({ document, reports: [...greatExpectations(document), ...dbt(document)] }));
-  if (ofResult.test(rest) || read.some(({ document, reports }) => reports.length === 0 && isPiece(document)))
+export async function readLog(log: string, format: Format, startedAt: number): Promise<Result> {
+  const { whole, rest, overLimit } = await documentsIn(log);
+  if (overLimit !== null) return noResult(`An object in the log ${overLimit}.`);
+  const read = await mapInSlices(whole, (document) => {
+    const reports = [...greatExpectations(document), ...dbt(document)];
+    return reports.length === 0 && isPiece(document) ? null : reports;
+  });
+  const reports = read.flatMap((one) => one ?? []);
+  if (ofResult.test(rest) || read.includes(null))
     return noResult("A result in the log is cut off, or other lines stand inside it.");
-  const reports = read.flatMap((one) => one.reports);
   if (!reports.some((one) => one.format === format)) {
     const how = notJson.test(log) ? " One is there as quoted text or a Python value: print it as plain JSON." : "";
     return noResult(`The log has no ${formats[format]}.${how}`);

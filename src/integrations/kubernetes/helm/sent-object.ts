@@ -1,11 +1,12 @@
 // The object in a call of Helm. client-go sends release Secrets as protobuf (k8s.io/api core/v1/generated.proto), and all else as JSON.
 
 import { type JsonObject, mapAt } from "../../../core/json.ts";
+import { jsonLimits } from "../../../core/read-json.ts";
 import { parsed } from "../request.ts";
 import type { HelmWrite } from "./proxy.ts";
 
 export function sentObject({ contentType, body }: HelmWrite): JsonObject {
-  if (!contentType.includes("protobuf")) return mapAt(parsed(body.toString()));
+  if (!contentType.includes("protobuf")) return mapAt(parsed(body.toString(), jsonLimits.cluster));
   // Four magic bytes come first, then a runtime.Unknown.
   const secret = first(body.subarray(4), 2);
   const metadata = first(secret, 1);

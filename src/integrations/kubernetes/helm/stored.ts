@@ -6,7 +6,7 @@ import { requestAnnotation } from "../../../core/kube.ts";
 import type { RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import { helmReleaseIn, mostReleaseBytes } from "../helm-manifest.ts";
+import { mostReleaseBytes, readHelmRelease } from "../helm-manifest.ts";
 
 export const requesterAnnotation = "countersign.dev/requester";
 const asMetadata = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
@@ -71,12 +71,15 @@ export async function storedRelease(
 ): Promise<JsonObject | Refusal> {
   const body = await api.get(`${secretsPath(namespace)}/${encodeURIComponent(releaseSecretName(name, revision))}`);
   if (isRefusal(body)) return body;
-  const release = helmReleaseIn(textAt(body, "data", "release"));
+  const read = readHelmRelease(textAt(body, "data", "release"));
+  const release = read.kind === "json" ? mapAt(read.value) : null;
   // No release has a `kind`; with one, it could pass for a refusal.
   if (release?.name === name && release.namespace === namespace && !("kind" in release)) return release;
+  const problem =
+    read.kind === "over-limit" ? read.problem : `is missing, damaged or larger than ${mostReleaseBytes / 1e6} MB`;
   return refuse(
     "no-such-revision",
-    `Revision ${revision} of Helm release ${name} is missing, damaged or larger than ${mostReleaseBytes / 1e6} MB.`,
+    `Revision ${revision} of Helm release ${name} ${problem}.`,
     `Other revisions: \`/ops helm history ${name} -n ${namespace} --cluster ${api.cluster}\``,
   );
 }

@@ -1,6 +1,8 @@
 // Access tokens that are JWTs: held against the provider's published keys, which are asked for sparingly.
+
 import { compactVerify, createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet } from "jose";
 import type { JsonObject } from "../../../core/json.ts";
+import { tryJson } from "../../../core/read-json.ts";
 import { CallError } from "../call.ts";
 import { keysKeptMs } from "../keys.ts";
 import { signingAlgorithms } from "../settings.ts";
@@ -18,7 +20,8 @@ export async function publishedKeys({ discover, fetch }: Reach): Promise<KeySet>
   const answer = await fetch((await discover()).keys, { method: "GET", headers, body: undefined, redirect: "manual" });
   if (answer.status !== 200) throw new CallError(`answered with HTTP ${answer.status} when asked for its keys`);
   try {
-    return createLocalJWKSet((await answer.json()) as JSONWebKeySet);
+    const keys: unknown = tryJson(await answer.text());
+    return createLocalJWKSet(keys as JSONWebKeySet);
   } catch {
     throw new CallError("publishes keys that cannot be read");
   }

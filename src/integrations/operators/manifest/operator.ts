@@ -1,7 +1,9 @@
 // An operator's manifest, checked down to its schemas.
+
 import { digestOf } from "../../../core/digest.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
+import { readJson } from "../../../core/read-json.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Registered } from "../registry.ts";
 import type { Fault } from "../schema/vet.ts";
@@ -59,12 +61,13 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
   const read = await readManifest<Written>(manifests, text, form);
   if (isRefusal(read)) return read;
   const { name, version, owner = "", description = "", tags = [], operator } = read.content;
-  const { schemaFaults } = await loadValidation();
+  const check = (await loadValidation()).schemaChecker();
   const found = operator.resources.map((type) => ({ ...type, schema: schemaIn(type) }));
-  const faults = found.flatMap(({ schema }, index) => {
-    const own: readonly Fault[] = typeof schema === "string" ? [{ path: [], says: schema }] : schemaFaults(schema);
-    return below(["operator", "resources", index, "specSchema", "jsonSchema"], own);
-  });
+  const faults: Fault[] = [];
+  for (const [index, { schema }] of found.entries()) {
+    const own: readonly Fault[] = typeof schema === "string" ? [{ path: [], says: schema }] : await check(schema);
+    faults.push(...below(["operator", "resources", index, "specSchema", "jsonSchema"], own));
+  }
   const wrong = refusalFor([...twice(found), ...faults], notValid("operator"), fixHint("operator"));
   if (wrong !== null) return wrong;
   const schemas = Object.fromEntries(found.map((one) => [one.name, one.schema as JsonObject]));
@@ -80,14 +83,15 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
 /** A text says what is wrong. */
 function schemaIn({ specSchema: { jsonSchema } }: WrittenType): JsonObject | string {
   if (typeof jsonSchema !== "string") return jsonSchema;
+  const read = readJson(jsonSchema);
+  if (read.kind === "over-limit") return read.problem;
+  if (read.kind !== "json") return `is not valid JSON${read.position === undefined ? "" : ` at its ${read.position}`}`;
   try {
-    const read = JSON.parse(jsonSchema);
-    // Throws for what JSON.parse lets through and no digest can hold, such as 1e999.
-    digestOf(read);
-    return isJsonObject(read) ? read : "must be a JSON object";
-  } catch (error) {
-    const [place] = /line \d+ column \d+/.exec(String(error)) ?? [];
-    return `is not valid JSON${place === undefined ? "" : ` at its ${place}`}`;
+    // Throws for what a parser lets through and no digest can hold, such as 1e999.
+    digestOf(read.value);
+    return isJsonObject(read.value) ? read.value : "must be a JSON object";
+  } catch {
+    return "is not valid JSON";
   }
 }
 

@@ -1,8 +1,10 @@
 // A schema as the fields of a form, and people's KEY=VALUE words as a spec.
+
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json.ts";
 import { nearest } from "../../../core/nearest.ts";
 import { oneLine } from "../../../core/one-line.ts";
 import type { FormField } from "../../../core/ports/surface.ts";
+import { jsonLimits, tryJson } from "../../../core/read-json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { textField } from "../words.ts";
 import { referredTo } from "./vet.ts";
@@ -103,16 +105,12 @@ function valueIn(text: string, schema: JsonObject): Json {
   if (choice !== undefined) return choice;
   const types = typesOf(schema);
   if (types.length === 0 || types.includes("string")) return text;
-  try {
-    return JSON.parse(text, (_key, value) => {
-      if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER)
-        throw new RangeError("it would be rounded");
-      return value;
-    });
-  } catch {
-    // The schema refuses it, and says what it must be.
-    return text;
-  }
+  const value = tryJson(text, jsonLimits.usual, (_key, one) => {
+    if (typeof one === "number" && Math.abs(one) > Number.MAX_SAFE_INTEGER) throw new RangeError("it would be rounded");
+    return one;
+  });
+  // The schema refuses the text, and says what it must be.
+  return value === undefined ? text : value;
 }
 
 function withValue(map: JsonObject, [key = "", ...below]: readonly string[], value: Json | undefined): JsonObject {

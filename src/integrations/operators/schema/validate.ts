@@ -1,18 +1,26 @@
 // JSON Schema 2020-12 by ajv, which also knows OpenAPI's `nullable`. Loaded when the first manifest comes.
+
 import { runInNewContext } from "node:vm";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import type { Json, JsonObject } from "../../../core/json.ts";
+import { mapInSlices, ownTurn } from "../../../core/turns.ts";
 import { faultsIn } from "./faults.ts";
-import { compiled, type Fault, vet } from "./vet.ts";
+import { compiled, PatternBudget } from "./patterns.ts";
+import { type Fault, patternsOf, vet } from "./vet.ts";
 
 /** References can make a small schema run for years, or in a circle. */
 const withinMs = 2_000;
 
 const regExp = Object.assign(
   (pattern: string) => {
-    const program = compiled(pattern);
+    // Compiled at its first use: a schema is built without running any pattern, and a value meets few of them.
+    let program: ReturnType<typeof compiled> | undefined;
+    const test = (text: string): boolean => {
+      program ??= compiled(pattern);
+      return program.matcher(text).find();
+    };
     // Ajv tells patterns apart by their text.
-    return { test: (text: string) => program.matcher(text).find(), toString: () => pattern };
+    return { test, toString: () => pattern };
   },
   { code: "re2js" },
 );
@@ -34,8 +42,18 @@ function validatorOf(schema: JsonObject) {
 
 let ofSchemas: Ajv2020 | undefined;
 
-export function schemaFaults(schema: JsonObject): readonly Fault[] {
-  const vetted = vet(schema);
+/** For the schemas of one manifest, whose patterns share a budget. Other work runs between patterns and between schemas. */
+export function schemaChecker(): (schema: JsonObject) => Promise<readonly Fault[]> {
+  const budget = new PatternBudget();
+  return async (schema) => {
+    await mapInSlices(patternsOf(schema), (pattern) => budget.check([pattern]));
+    await ownTurn();
+    return schemaFaults(schema, budget);
+  };
+}
+
+export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): readonly Fault[] {
+  const vetted = vet(schema, budget);
   if (vetted.length > 0) return vetted;
   ofSchemas ??= new Ajv2020(options);
   if (ofSchemas.validateSchema(schema) !== true) return faultsIn(ofSchemas.errors ?? [], schema);

@@ -1,6 +1,7 @@
 // What a stranger's schema may hold beyond being valid: known keywords, local references, RE2 patterns, a bounded size.
-import { RE2JS } from "re2js";
+
 import { at, isJsonObject, type Json, type JsonObject } from "../../../core/json.ts";
+import type { PatternBudget } from "./patterns.ts";
 
 export type Path = readonly (string | number)[];
 
@@ -10,7 +11,7 @@ export interface Fault {
 }
 
 export const dialect = "https://json-schema.org/draft/2020-12/schema";
-const most = { bytes: 65_536, parts: 1_000, depth: 20, pattern: 300, program: 5_000 };
+const most = { bytes: 65_536, parts: 1_000, depth: 20 };
 
 const holdsOne =
   "additionalProperties unevaluatedProperties propertyNames items unevaluatedItems contains not if then else contentSchema".split(
@@ -26,15 +27,16 @@ const holdsNone = [
 ].flatMap((line) => line.split(" "));
 const known = new Set([...holdsOne, ...holdsSeveral, ...holdsNone]);
 
-export function vet(schema: JsonObject): readonly Fault[] {
-  if (Buffer.byteLength(JSON.stringify(schema)) > most.bytes) return [{ path: [], says: "is larger than 64 kB" }];
+export function vet(schema: JsonObject, budget: PatternBudget): readonly Fault[] {
+  if (isTooLarge(schema)) return [{ path: [], says: "is larger than 64 kB" }];
   const parts = [...partsOf(schema, [])];
   if (parts.length > most.parts) return [{ path: [], says: `has more than ${most.parts} subschemas` }];
   return parts.flatMap(({ part, path }) =>
     path.length > most.depth
       ? [{ path, says: "is nested too deeply" }]
       : Object.entries(part).flatMap(([key, value]) => {
-          const says = whyNot({ schema, part, isRoot: path.length === 0 }, key, value);
+          const says =
+            whyNot({ schema, part, isRoot: path.length === 0 }, key, value) ?? budget.check(patternsAt(key, value));
           return says === null ? [] : [{ path: [...path, key], says }];
         }),
   );
@@ -67,12 +69,22 @@ function whyNot({ schema, part, isRoot }: Where, key: string, value: Json): stri
     return "must point to a part of this schema, such as #/$defs/name";
   if (key === "nullable" && (typeof value !== "boolean" || part.type === undefined))
     return "must be true or false, and needs a type beside it";
-  const patterns =
-    key === "pattern" ? [value] : key === "patternProperties" && isJsonObject(value) ? Object.keys(value) : [];
-  return patterns.some((one) => typeof one === "string" && !isPattern(one))
-    ? `must be a simple RE2 pattern of up to ${most.pattern} characters, without lookaround or backreferences`
-    : null;
+  return null;
 }
+
+function patternsAt(key: string, value: Json): readonly string[] {
+  if (key === "pattern") return typeof value === "string" ? [value] : [];
+  return key === "patternProperties" && isJsonObject(value) ? Object.keys(value) : [];
+}
+
+/** None of a schema that `vet` refuses for its size. */
+export function patternsOf(schema: JsonObject): readonly string[] {
+  if (isTooLarge(schema)) return [];
+  const entries = [...partsOf(schema, [])].flatMap(({ part }) => Object.entries(part));
+  return entries.flatMap(([key, value]) => patternsAt(key, value));
+}
+
+const isTooLarge = (schema: JsonObject): boolean => Buffer.byteLength(JSON.stringify(schema)) > most.bytes;
 
 export function referredTo(schema: JsonObject, ref: Json | undefined): Json | undefined {
   if (typeof ref !== "string" || !/^#(\/|$)/.test(ref)) return undefined;
@@ -81,14 +93,4 @@ export function referredTo(schema: JsonObject, ref: Json | undefined): Json | un
     .slice(1)
     .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"))
     .reduce<Json | undefined>((here, step) => at(here, Array.isArray(here) ? Number(step) : step), schema);
-}
-
-export const compiled = (pattern: string): RE2JS => RE2JS.compile(RE2JS.translateRegExp(pattern));
-
-function isPattern(pattern: string): boolean {
-  try {
-    return pattern.length <= most.pattern && compiled(pattern).programSize() <= most.program;
-  } catch {
-    return false;
-  }
 }

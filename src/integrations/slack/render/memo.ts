@@ -4,6 +4,7 @@ import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json.ts";
 import { at, numberAt, textAt } from "../../../core/json.ts";
 import { type FieldKind, type Form, fieldKinds } from "../../../core/ports/surface.ts";
+import { tryJson } from "../../../core/read-json.ts";
 import { limits } from "./limits.ts";
 
 export interface VoteMemo {
@@ -79,9 +80,5 @@ function placeOf(json: Json): { readonly channelId: string; readonly threadTs: s
 }
 
 function parse(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return null;
-  }
+  return tryJson(text) ?? null;
 }

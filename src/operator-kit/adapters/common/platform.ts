@@ -1,5 +1,7 @@
 // Calls to one platform, signed in: each ends in an answer, a sure no, or "not known", with no credential in it.
-import { isJsonObject, type Json, type JsonObject, textAt } from "../../../core/json.ts";
+
+import { isJsonObject, type JsonObject, textAt } from "../../../core/json.ts";
+import { jsonLimits, tryJson } from "../../../core/read-json.ts";
 import { JsonApi, type JsonAsk } from "../../../integrations/https/json.ts";
 import { ownWords } from "../../../integrations/https/own-words.ts";
 import type { Refused, Unknown } from "../../operator.ts";
@@ -78,12 +80,8 @@ function wordsIn(body: JsonObject): string {
 /** Empty unless it is a JSON object. Secrets are removed after parsing, since a server may write `+` as `\u002B`. */
 export function bodyOf(text: string, secrets: readonly string[]): JsonObject {
   const forms = secrets.flatMap((secret) => [secret, new URLSearchParams({ s: secret }).toString().slice(2)]);
-  const clean = (_: string, value: Json) =>
+  const clean = (_: string, value: unknown) =>
     typeof value === "string" ? forms.reduce((rest, form) => rest.replaceAll(form, "[redacted]"), value) : value;
-  try {
-    const body: unknown = JSON.parse(text, clean);
-    return isJsonObject(body) ? body : {};
-  } catch {
-    return {};
-  }
+  const body = tryJson(text, jsonLimits.outsideSystem, clean);
+  return isJsonObject(body) ? body : {};
 }

@@ -1,5 +1,5 @@
 // Addresses and credentials from the environment. No error repeats a value: it may be a secret in the wrong variable.
-import { readFileSync } from "node:fs";
+import { readLimited } from "../../../files/read-limited.ts";
 
 export type Named = (variable: string) => string | undefined;
 
@@ -54,7 +54,7 @@ export function networkOf(named: Named): Network {
 function certificatesIn(file: string): string {
   const wrong = "PLATFORM_CA_FILE must name a readable file of certificates (PEM).";
   try {
-    const text = readFileSync(file, "utf8");
+    const text = readLimited(file).toString();
     if (text.includes("-----BEGIN CERTIFICATE-----")) return text;
   } catch (cause) {
     throw new Error(wrong, { cause });

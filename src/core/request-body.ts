@@ -1,0 +1,65 @@
+// Reads the body of an HTTP request, within a limit for one body and a budget for all bodies in flight at one path.
+import type { IncomingMessage } from "node:http";
+
+/** Smaller bodies cost less than their connection. They always pass, so large ones can't shut out ordinary calls. */
+const smallBytes = 65_536;
+const minBudgetBytes = 8 * 2 ** 20;
+
+export interface RequestBody {
+  /** `busy`: other bodies take up the budget, and sending it again later can succeed. Rejects when the connection breaks. */
+  read(): Promise<Buffer | "too-large" | "busy">;
+  /** Gives its bytes back to the budget. Call it when the work on the body has ended, however that went. */
+  release(): void;
+}
+
+export type BodyBudget = (request: IncomingMessage) => RequestBody;
+
+/** The budget holds one body of `maxBytes`, or several smaller ones. */
+export function bodyBudget(maxBytes: number): BodyBudget {
+  let freeBytes = Math.max(maxBytes, minBudgetBytes);
+  return (request) => {
+    let heldBytes = 0;
+    const release = (): void => {
+      freeBytes += heldBytes;
+      heldBytes = 0;
+    };
+    const reserve = (bytes: number): "too-large" | "busy" | null => {
+      if (bytes <= Math.max(heldBytes, smallBytes) && bytes <= maxBytes) return null;
+      release();
+      if (bytes > maxBytes) return "too-large";
+      if (bytes > freeBytes) return "busy";
+      heldBytes = bytes;
+      freeBytes -= bytes;
+      return null;
+    };
+    return { read: () => collect(request, reserve), release };
+  };
+}
+
+/** After a refusal the rest is read and dropped, so that the client gets to read the response. */
+function collect<Refused>(
+  request: IncomingMessage,
+  reserve: (bytes: number) => Refused | null,
+): Promise<Buffer | Refused> {
+  return new Promise((resolve, reject) => {
+    if (request.destroyed) return reject(new Error("the client has gone"));
+    const declared = Number(request.headers["content-length"] ?? 0);
+    const chunks: Buffer[] = [];
+    let size = 0;
+    const refuse = (refused: Refused): void => {
+      request.off("data", take).off("end", finish).resume();
+      chunks.length = 0;
+      resolve(refused);
+    };
+    const take = (chunk: Buffer): void => {
+      size += chunk.length;
+      chunks.push(chunk);
+      const refused = reserve(size);
+      if (refused !== null) refuse(refused);
+    };
+    const finish = (): void => resolve(Buffer.concat(chunks.splice(0)));
+    request.on("data", take).once("end", finish).on("error", reject);
+    const refused = reserve(declared);
+    if (refused !== null) refuse(refused);
+  });
+}

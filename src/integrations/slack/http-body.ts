@@ -1,0 +1,35 @@
+// Reads the body of a request in HTTP mode before Bolt does, so that Bolt parses nothing beyond the limits.
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { parse } from "node:querystring";
+import { checkJsonLimits } from "../../core/read-json.ts";
+import { bodyBudget } from "../../core/request-body.ts";
+
+/** Bolt's own default. */
+const maxBodyBytes = 4 * 2 ** 20;
+
+/** Resolves to false where it has answered. Bolt takes the body from `rawBody`, and verifies its signature. */
+export function slackBodyReader(): (request: IncomingMessage, response: ServerResponse) => Promise<boolean> {
+  const bodyOf = bodyBudget(maxBodyBytes);
+  return async (request, response) => {
+    const refuse = (status: number, problem: string): false => {
+      response.writeHead(status, { "content-type": "text/plain" }).end(`${problem}\n`);
+      return false;
+    };
+    const sent = bodyOf(request);
+    response.once("close", sent.release);
+    const rawBody = await sent.read();
+    if (rawBody === "too-large") return refuse(413, `the body is larger than ${maxBodyBytes} bytes`);
+    if (rawBody === "busy") return refuse(503, "other large requests are being read: try again");
+    const overLimit = checkJsonLimits(jsonIn(rawBody.toString(), request.headers["content-type"]));
+    if (overLimit !== null) return refuse(413, `the body ${overLimit.problem}`);
+    Object.assign(request, { rawBody });
+    return true;
+  };
+}
+
+/** What Bolt would parse as JSON. */
+function jsonIn(body: string, type: string | undefined): string {
+  if (type !== "application/x-www-form-urlencoded") return body;
+  const { payload } = parse(body);
+  return typeof payload === "string" ? payload : "";
+}
