@@ -72,6 +72,11 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./manifest-size.ts")).measure,
   },
   {
+    name: "limits",
+    summary: "inputs at and past their limits, to the built program with a capped heap: memory and the longest hold",
+    load: async () => (await import("./limits.ts")).measure,
+  },
+  {
     name: "growth",
     summary: "a vote and approvals with 100,000 requests of history, 10,000 waiting and 1,000 grants, against none",
     load: async () => (await import("./growth.ts")).measure,

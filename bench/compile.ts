@@ -23,3 +23,11 @@ export async function packaged(): Promise<string> {
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));
   return tree;
 }
+
+/** The `countersign` program as the package has it. */
+export async function builtProgram(): Promise<string> {
+  const tree = join(root, ".countersign", "program");
+  await bundle([{ in: "src/cli.ts", out: "src/cli" }, ...workers], join(tree, "dist"));
+  copyFileSync(join(root, "package.json"), join(tree, "package.json"));
+  return join(tree, "dist", "src", "cli.js");
+}

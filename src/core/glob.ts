@@ -2,9 +2,9 @@
 
 /** Whether the value fits the pattern, where each `*` stands for any text, also none. Case counts. */
 export function fits(pattern: string, value: string): boolean {
+  if (!pattern.includes("*")) return pattern === value;
   const [first = "", ...parts] = pattern.split("*");
-  const last = parts.pop();
-  if (last === undefined) return pattern === value;
+  const last = parts.pop() ?? "";
   if (!value.startsWith(first) || value.length < first.length + last.length || !value.endsWith(last)) return false;
   let from = first.length;
   const end = value.length - last.length;

@@ -13,6 +13,8 @@ const maxDepth = 200;
 /** docs/sizing.md lists them. Above `usual`, use `readLargeJson`, which lets other work run in between. */
 export const jsonLimits = {
   usual: { maxValues: 200_000, maxDepth },
+  /** Its values are walked several times. Templates and manifests are strings, and count as one value each. */
+  helmRelease: { maxValues: 100_000, maxDepth },
   /** 4 MB of Prometheus samples are 700,000 values. */
   outsideSystem: { maxValues: 1_000_000, maxDepth },
   /** 20,000 alerts with 60 labels and annotations each. */

@@ -1,5 +1,7 @@
 // What the kit keeps of each resource in its bucket. It outlives the process and the stream's duplicate window.
+
 import type { Broker } from "../core/ports/broker.ts";
+import { readJson } from "../core/read-json.ts";
 import type { Handle } from "./operator.ts";
 import type { Place, State } from "./protocol.ts";
 
@@ -26,18 +28,24 @@ export interface Shelf {
   change(place: Place, step: (kept: Kept) => Kept | null): Promise<Kept | null>;
 }
 
+function keptIn(text: string): Kept {
+  const read = readJson(text);
+  if (read.kind !== "json") throw new Error(`an entry of the operator's bucket ${read.problem}`);
+  return read.value as unknown as Kept;
+}
+
 export function shelfOf(broker: Broker, bucket: string, type: string): Shelf {
   const keyOf = ({ workspace, name }: Place) => `${type}.${workspace}.${name}`;
   async function entry(place: Place) {
     const found = await broker.get(bucket, keyOf(place));
     if (found === null) return { kept: neverSeen(place), revision: 0 };
-    return { kept: JSON.parse(found.text) as Kept, revision: found.revision };
+    return { kept: keptIn(found.text), revision: found.revision };
   }
   return {
     read: async (place) => (await entry(place)).kept,
     async all(workspace) {
       const texts = await broker.values(bucket, workspace === null ? type : `${type}.${workspace}`);
-      return texts.map((text) => JSON.parse(text) as Kept);
+      return texts.map(keptIn);
     },
     async change(place, step) {
       for (;;) {

@@ -55,6 +55,8 @@ before(async () => {
   writeFileSync(join(directory, "helm"), "");
   const releases = [
     ...helmSample(),
+    stored("crowded", 1, "deployed", { values: { ports: Array(100_000).fill(0) } }),
+    stored("deep", 1, "deployed", { values: { a: JSON.parse("[".repeat(200) + "]".repeat(200)) } }),
     ...["once", "raced", "lost"].flatMap((name) => twice(name)),
     ...twice("wide", {
       objects: [settings("copy", { url: "db?p=hunter2hunter2" }, { namespace: "shop" })],
@@ -108,6 +110,11 @@ test("list, history and status read a release", async () => {
   assert.match(await bench.read("helm status blog -n web"), /is deployed.*Deployment blog \| .*rolled out/s);
   assert.match(await bench.read("helm values blog 7 -n web"), /^no-such-revision/);
   assert.match(await bench.read("helm status blog,a=b -n web"), /^bad-argument/);
+});
+
+test("Guarantee (limits): a release with too many values, or nested too deeply, is refused with that cause", async () => {
+  assert.match(await bench.read("helm status crowded -n web"), /crowded has more than 100,000 JSON values/);
+  assert.match(await bench.read("helm values deep -n web"), /deep is nested deeper than 200 levels/);
 });
 
 test("without -n a read finds the only release of that name, and the policy is asked about its namespace", async () => {

@@ -6,11 +6,13 @@ import { riseIn } from "../../src/commands/cluster/parts/log-rise.ts";
 import { patternsIn, plainLine } from "../../src/commands/cluster/parts/log-text.ts";
 import { search } from "../../src/commands/cluster/search.ts";
 import type { Message } from "../../src/core/message.ts";
+import { oneLine } from "../../src/core/one-line.ts";
 import type { Target } from "../../src/core/params.ts";
 import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { LogLine, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
 import type { LogServer } from "../../src/core/ports/systems.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
+import { redactedStart } from "../../src/core/redacted-start.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
 import { asking, refTo, refusedAs, said } from "./make.ts";
 
@@ -132,6 +134,23 @@ test("a line is one line without colours, its secrets are hidden before it is cu
   assert.equal(plainLine("\u001b[31mER\u001b[0mROR\u0007 a\r\n\tat b"), "ERROR a at b");
   const long = plainLine(`${"x".repeat(280)} password=hunter2-and-more-of-it ${"y".repeat(5_000)}`);
   assert.match(long, /password=\[redacted.*… \(5\d{3} characters\)$/);
+});
+
+test("Guarantee (limits): a long line is cut before it is redacted, and no half of a secret shows", () => {
+  // Blanks and long secrets shrink, which brings the place of the cut into view.
+  for (const filler of [" ", "eyJhbGciOiJ.eyJzdWIiOiJ"])
+    for (const window of [4_696, 9_392, 75_136])
+      for (const inside of [12, 20, 28]) {
+        const before = `${filler.padEnd(window - inside - 1, filler.at(-1))} `;
+        const line = `${before}postgres://ana:correct-horse-battery@db/shop ${"z".repeat(20_000)}`;
+        for (const shown of [plainLine(line), oneLine(line, 300)]) assert.doesNotMatch(shown, /ana:|correct/);
+      }
+  const seen: number[] = [];
+  redactedStart("a=b ".repeat(1_000_000), 300, (text) => {
+    seen.push(text.length);
+    return text;
+  });
+  assert.deepEqual(seen, [4_696]);
 });
 
 test("lines that differ only in numbers, ids and times are one pattern", async () => {

@@ -78,3 +78,26 @@ const wrong: readonly (readonly [what: string, files: Files, says: RegExp])[] = 
 ];
 for (const [what, files, says] of wrong)
   test(`refused with file and line: ${what}`, (t) => assert.throws(() => read(t, files), says));
+
+test("Guarantee (limits): a runbook file, all of them together and the configuration file have a size limit", (t) => {
+  const padded = (name: string, bytes: number) => `${runbook(name)}#`.padEnd(bytes, "-");
+  assert.throws(() => read(t, { "books/a.yaml": padded("a", 2 ** 20 + 1) }), /a\.yaml is larger than 1 MiB/);
+  const five = Object.fromEntries([..."abcde"].map((name) => [`books/${name}.yaml`, padded(name, 2 ** 20)]));
+  assert.throws(() => read(t, five), /the files are larger than 4 MiB in all/);
+  assert.throws(() => read(t, { "c.yaml": `${main}#`.padEnd(5 * 2 ** 20, "-") }), /c\.yaml is larger than 4 MiB/);
+});
+
+test("the files are checked again only when one of them has changed", (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "countersign-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  mkdirSync(join(directory, "books"));
+  const readAfter = (name: string, text: string) => {
+    writeFileSync(join(directory, name), text);
+    return readConfig(join(directory, "c.yaml"));
+  };
+  const titles = ({ runbooks }: ReturnType<typeof readConfig>) => runbooks.map(({ title }) => title).join();
+  assert.equal(readAfter("c.yaml", main), readAfter("c.yaml", main));
+  assert.equal(titles(readAfter("books/a.yaml", one)), "Inline,Größe");
+  assert.equal(titles(readAfter("books/a.yaml", one.replace("Größe", "Grüße"))), "Inline,Grüße");
+  assert.equal(titles(readAfter("c.yaml", main.replace("Inline", "Online"))), "Online,Grüße");
+});

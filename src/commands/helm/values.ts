@@ -1,7 +1,9 @@
 // `helm values`: the values of a revision, without their secrets.
+
 import { defineRead } from "../../core/action.ts";
 import { onOff, optionalWordOf } from "../../core/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { ownTurn } from "../../core/turns.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./parts/reading.ts";
@@ -27,7 +29,11 @@ export const helmValues = defineRead({
     if (isRefusal(head)) return head;
     const content = await found.helm.content(head);
     if (isRefusal(content)) return content;
-    const values = found.helm.showValues(mergedValues(args.all ? content.defaults : {}, content.values));
+    const merged = args.all ? mergedValues(content.defaults, content.values) : content.values;
+    // Each of these steps walks all values.
+    await ownTurn();
+    const values = found.helm.showValues(merged);
+    await ownTurn();
     return { title: `Values of ${found.title}, revision ${head.revision}`, values };
   },
   answer: ({ title, values }, { release }) => textMessage(title, `${release}-values.yaml`, yamlText(values)),

@@ -2,7 +2,7 @@
 
 import { gunzipSync } from "node:zlib";
 import { isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
-import { type JsonResult, notJson, readJson } from "../../core/read-json.ts";
+import { type JsonResult, jsonLimits, notJson, readJson } from "../../core/read-json.ts";
 
 export const mostReleaseBytes = 16_000_000;
 
@@ -10,7 +10,7 @@ export const mostReleaseBytes = 16_000_000;
 export function readHelmRelease(base64: string): JsonResult {
   try {
     const packed = Buffer.from(Buffer.from(base64, "base64").toString(), "base64");
-    return readJson(gunzipSync(packed, { maxOutputLength: mostReleaseBytes }).toString());
+    return readJson(gunzipSync(packed, { maxOutputLength: mostReleaseBytes }).toString(), jsonLimits.helmRelease);
   } catch {
     return notJson;
   }

@@ -17,8 +17,9 @@ export function toldApart(series: readonly Series[]): Apart {
   );
   const names = new Set(shared.map(([name]) => name));
   const own = (one: Series) => Object.entries(one.labels).filter(([name]) => !names.has(name));
-  const different = [...new Set(series.flatMap((one) => own(one).map(([name]) => name)))];
-  const label = different.length === 1 ? (different[0] ?? null) : null;
+  const different = new Set<string>();
+  for (const { labels } of series) for (const name of Object.keys(labels)) if (!names.has(name)) different.add(name);
+  const label = different.size === 1 ? ([...different][0] ?? null) : null;
   return { shared, label, nameOf: (one) => (label === null ? labelText(own(one)) : (one.labels[label] ?? "")) };
 }
 

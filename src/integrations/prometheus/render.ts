@@ -25,7 +25,7 @@ export function seriesMessage(shown: Shown): Message {
   const title = named === null || place === null ? query : `${placeText(place)}: ${named.says}`;
   const what: Text = named === null ? [code(query)] : [bold(title)];
   const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${says}`] }));
-  const series = answered.toSorted((a, b) => rank(b) - rank(a));
+  const series = highestFirst(answered);
   const unit = named?.unit ?? unitOfQuery(query);
   const [only] = series;
   if (only === undefined)
@@ -92,6 +92,11 @@ function limitText(limits: readonly Series[], unit: Unit): readonly Part[] {
   const { nameOf } = toldApart(limits);
   const texts = limits.map((one) => `${nameOf(one)} ${valueText(one.samples.at(-1)?.[1] ?? Number.NaN, unit)}`.trim());
   return texts.length === 0 ? [] : [{ kind: "small", text: [`Limit: ${texts.slice(0, rowsMost).join(", ")}`] }];
+}
+
+function highestFirst(series: readonly Series[]): readonly Series[] {
+  const ranked = series.map((one) => ({ one, rank: rank(one) }));
+  return ranked.sort((a, b) => b.rank - a.rank).map(({ one }) => one);
 }
 
 /** What is no number stands last. */

@@ -1,5 +1,7 @@
 // Prometheus's results as series. Source: prometheus.io/docs/prometheus/latest/querying/api, “Expression query result formats”.
+
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json.ts";
+import { mapInSlices } from "../../core/turns.ts";
 
 /** Numbers come as text, since JSON has no NaN and no infinity. */
 export type Sample = readonly [atMs: number, value: number];
@@ -10,7 +12,7 @@ export interface Series {
 }
 
 /** null where it is none of the known results. */
-export function seriesOf(data: Json): readonly Series[] | null {
+export async function seriesOf(data: Json): Promise<readonly Series[] | null> {
   const result = at(data, "result");
   if (!Array.isArray(result)) return null;
   const list = result as readonly Json[];
@@ -18,9 +20,15 @@ export function seriesOf(data: Json): readonly Series[] | null {
     case "scalar":
       return [{ labels: {}, samples: samplesOf([list]) }];
     case "vector":
-      return list.map((one) => ({ labels: labelsOf(one, "metric"), samples: samplesOf([at(one, "value") ?? null]) }));
+      return mapInSlices(list, (one) => ({
+        labels: labelsOf(one, "metric"),
+        samples: samplesOf([at(one, "value") ?? null]),
+      }));
     case "matrix":
-      return list.map((one) => ({ labels: labelsOf(one, "metric"), samples: samplesOf(listAt(one, "values")) }));
+      return mapInSlices(list, (one) => ({
+        labels: labelsOf(one, "metric"),
+        samples: samplesOf(listAt(one, "values")),
+      }));
     default:
       return null;
   }

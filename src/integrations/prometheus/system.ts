@@ -73,7 +73,7 @@ function asking(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "tit
   const series = async (path: string, query: Asked, signal?: AbortSignal): Promise<Answered | Refusal> => {
     const told = await ask(api, path, { query: { ...query, timeout }, signal, headers });
     if (isRefusal(told)) return told;
-    const found = seriesOf(told.data);
+    const found = await seriesOf(told.data);
     return found === null ? notUnderstood(api) : { series: found, warnings: told.warnings };
   };
   const read = async <T>(asked: Reading<T>): Promise<T | Refusal> => {

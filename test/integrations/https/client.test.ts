@@ -67,3 +67,19 @@ for (const [scheme, what, kind] of [
     const how = { headers: {}, maxBytes: 10, timeoutMs: 60_000, privateAddresses: true, signal: deadline.signal };
     assert.deepEqual(await call(url, { ...how, method: "POST" }), { kind, why: "it did not answer in time" });
   });
+
+test("an answer beyond the limits of JSON is refused with its cause, but a write that was done stays done", async (t) => {
+  const texts: Record<string, string> = { "/deep": "[".repeat(201), "/many": `[${"0,".repeat(1_000_000)}0]` };
+  const server = createServer(({ url = "" }, response) => response.end(texts[url] ?? `text ${"[".repeat(300)}`));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.after(() => server.close());
+  const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const api = new JsonApi({ system: "It", base, headers: {}, privateAddresses: true });
+  assert.match(
+    JSON.stringify(await api.read("/deep")),
+    /It cannot be asked: its answer is nested deeper than 200 levels/,
+  );
+  assert.match(JSON.stringify(await api.read("/many")), /its answer is larger than .*more than 1,000,000 JSON values/);
+  assert.equal((await api.send({ method: "POST", path: "/deep" })).kind, "answer");
+  assert.equal((await api.send({ method: "GET", path: "/text" })).kind, "answer");
+});

@@ -24,6 +24,15 @@ describe("kubernetes reads", () => {
     assert.deepEqual(at.clusters.all(), [{ name: asClusterName("staging"), environment: "staging", isDefault: true }]);
   });
 
+  test("an object that is nested too deeply is refused with that cause", async () => {
+    at.server.script((_heard, response) =>
+      sendJson(response, 200, JSON.parse(`{"a":${"[".repeat(200)}${"]".repeat(200)}}`)),
+    );
+    const read = await at.cluster.read(checkout);
+    assert.ok(isRefusal(read));
+    assert.equal(read.message, "Can't read the answer of cluster staging: it is nested deeper than 200 levels.");
+  });
+
   test("a server without aggregated discovery is asked group by group, and one that is down is left out", async () => {
     const resources = [
       {

@@ -50,6 +50,25 @@ describe("kubernetes watches", () => {
     assert.ok(seen !== null);
     return seen;
   };
+  test("Guarantee (limits): a cache asks for smaller pages when one is too large, and no deep object stops it", async () => {
+    const deep = (name: string) => ({ ...pod(name, "5"), spec: JSON.parse("[".repeat(900) + "]".repeat(900)) });
+    const pods = playPods(() => [deep("a")]);
+    at.server.script(({ path, query }, response) => {
+      if (path !== "/api/v1/pods" || query.get("limit") !== "250") return false;
+      response.end(`{"items":[${"0,".repeat(3_000_000)}0]}`);
+      return true;
+    });
+    at.clusters.start();
+    await at.clusters.whenWarm();
+    await eventually(() => pods.watches.length === 1);
+    feed(pods.watches[0], "ADDED", deep("b"));
+    await eventually(() => overview().pods.total === 2);
+    assert.equal(
+      at.server.heard.filter(({ path, query }) => path === "/api/v1/pods" && query.get("limit") === "50").length,
+      1,
+    );
+  });
+
   test("a cache follows its watch, goes on from the last version after a drop, and says when it is not live", async () => {
     const pods = playPods(() => [pod("a", "5")]);
     assert.equal(at.cluster.overview({ kind: "cluster" }), null);

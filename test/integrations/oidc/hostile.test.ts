@@ -478,6 +478,12 @@ describe("oidc hostile", () => {
       /did not answer in time/,
     ],
     ["a cut connection", "/token", (response) => response.destroy(), /did not answer \(/],
+    [
+      "an answer nested too deeply",
+      "/token",
+      (response) => void response.end("[".repeat(201)),
+      /deeper than 200 levels/,
+    ],
     ["an answer without end", "/token", (response) => void response.end("x".repeat(300 * 1024)), /more than 256 KiB/],
     [
       "a redirect of the code",

@@ -1,4 +1,5 @@
 // Wrong manifests, schemas and values are refused with their path, before anything is sent.
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { verbs } from "../../../src/commands/index.ts";
@@ -16,6 +17,7 @@ import { schemaFaults, valueFaults } from "../../../src/integrations/operators/s
 import { standIn } from "../../../src/integrations/operators/stand-in.ts";
 import { defaultLimits } from "../../../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../../../src/integrations/yaml/parse.ts";
+import { manifestOf } from "../../../src/operator-kit/manifest.ts";
 import { operatorYaml, resourceYaml } from "./platform.ts";
 
 const { broker, stop } = await standIn();
@@ -162,4 +164,41 @@ test("Guarantee (operators): get operator and apply keep their meaning for Kuber
   assert.equal(await verbOf("apply", good), "operator apply");
   assert.equal(await verbOf("get operators.operators.coreos.com", null), "get");
   assert.equal(await verbOf("apply", '{"apiVersion":"v1","kind":"Secret","type":"operator"}'), "apply");
+});
+
+test("Guarantee (limits): the patterns of an operator's manifest share one budget, in which each counts once", async () => {
+  const type = (name: string, last: (index: number) => string) => {
+    const fields = Array.from({ length: 9 }, (_, index) => [
+      `f${index}`,
+      { pattern: `a{1,990}b{1,990}${last(index)}` },
+    ]);
+    return { type: name, specSchema: { type: "object", properties: Object.fromEntries(fields) } };
+  };
+  const applied = (...operators: ReturnType<typeof type>[]) =>
+    planned("operator apply", JSON.stringify(manifestOf({ name: "new", operators })));
+  assert.match(
+    await applied(
+      type("a", () => ""),
+      type("b", () => ""),
+    ),
+    /Register the operator new/,
+  );
+  assert.match(
+    await applied(
+      type("a", String),
+      type("b", (index) => `x${index}`),
+    ),
+    /resources\[1\].*pattern is one pattern too many: the manifest's patterns are too large in all/,
+  );
+});
+
+test("a pattern that is far too large is refused without being compiled, so it spends none of the budget", () => {
+  const properties = {
+    a: { pattern: `(?:${"[a-z)]x".repeat(40)}){990}` },
+    b: { pattern: "^(\\d{1,3}\\.){3}[({]{1,900}$" },
+  };
+  assert.deepEqual(
+    schemaFaults({ properties }).map(({ path }) => path.join(".")),
+    ["properties.a.pattern"],
+  );
 });

@@ -208,3 +208,18 @@ it("the tests sign as Slack does", () => {
     `v0=${createHmac("sha256", "8f742231b10e8888abcd99yyyzzz85a5").update("v0:1531420618:token=x").digest("hex")}`,
   );
 });
+
+it("a signed body beyond the limits of JSON is refused before Bolt parses it, as JSON and as a form", () =>
+  onHttp(async ({ send, secret, effects }) => {
+    const deep = `${"[".repeat(201)}${"]".repeat(201)}`;
+    const json = `{"type":"url_verification","challenge":"c","a":${deep}}`;
+    for (const [type, body] of [
+      ["application/json", json],
+      ["application/x-www-form-urlencoded", `payload=${encodeURIComponent(json)}`],
+    ] as const)
+      assert.equal(
+        await send({ headers: { ...signedHeaders(secret, body, Date.now()), "content-type": type }, body }),
+        413,
+      );
+    assert.equal(effects(), 0);
+  }));

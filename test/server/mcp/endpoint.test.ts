@@ -55,6 +55,32 @@ test("what is not JSON in UTF-8 is refused, not repaired", async (t) => {
   for (const body of ["null", "7", "[]", "{}"]) assert.equal((await post(ana, body)).status, 400, body);
 });
 
+test("a call with too many values, or nested too deeply, is refused with the limit", async (t) => {
+  const { ana } = await bench(t, {}, { maxBodyBytes: 1_000_000 });
+  const refusalOf = async (body: string) => textAt((await post(ana, body)).json, "error", "message");
+  assert.match(await refusalOf(`[${"0,".repeat(200_000)}0]`), /^The request has more than 200,000 JSON values\./);
+  assert.match(await refusalOf('{"a":'.repeat(201)), /^The request is nested deeper than 200 levels\./);
+});
+
+test("Guarantee (limits): large calls of all agents share one budget of bytes until they are answered", async (t) => {
+  const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<typeof plan>()];
+  const propose = () => {
+    begun.resolve();
+    return done.promise;
+  };
+  const { ana } = await bench(t, { propose }, { maxBodyBytes: 9_000_000 });
+  const padding = "x".repeat(5_000_000);
+  const first = callTool(ana, "propose_change", { command: "apply", reason: "why", manifest: padding });
+  await begun.promise;
+  const ben = { ...ana, token: "ben.one" };
+  const { status, headers } = await rpc(ben, "tools/list", { padding });
+  assert.deepEqual([status, headers.get("retry-after")], [429, "2"]);
+  assert.equal((await rpc(ben, "tools/list")).status, 200);
+  done.resolve(plan);
+  await first;
+  assert.equal((await rpc(ben, "tools/list", { padding })).status, 200);
+});
+
 test("without agents in force it is 404 with the reason", async (t) => {
   const { ana } = await bench(t, {}, { baseUrl: () => null });
   const { status, json } = await rpc(ana, "tools/list");

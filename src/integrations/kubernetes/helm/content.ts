@@ -1,4 +1,5 @@
 // Takes a release apart into objects, hooks and values, and learns its secrets so that they can be hidden.
+
 import { createHmac } from "node:crypto";
 import { canonicalJson } from "../../../core/digest.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json.ts";
@@ -7,6 +8,7 @@ import type { ReleaseContent, ReleaseHook, RevisionSummary } from "../../../core
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets.ts";
+import { timeSlices } from "../../../core/turns.ts";
 import { withSecretValues } from "../../../kubernetes/helm-values.ts";
 import { tagSecret } from "../../../kubernetes/redact.ts";
 import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
@@ -37,12 +39,14 @@ export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
 }
 
 export async function contentOf(release: JsonObject, by: Unpacking): Promise<ReleaseContent | Refusal> {
+  const pause = timeSlices();
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
   withSecretValues({ values, defaults }, (value) => {
     by.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
     return value;
   });
+  await pause();
   const objects = await objectsIn(textAt(release, "manifest"), by);
   if (isRefusal(objects)) return objects;
   const hooks: ReleaseHook[] = [];

@@ -1,0 +1,64 @@
+// Each input at and past its limit, sent to the built program with its heap capped: peak memory and the longest hold of the main thread.
+import type { Pace } from "./benchmark.ts";
+import { builtProgram } from "./compile.ts";
+import { atMost, type Figure } from "./figure.ts";
+import { type CappedBot, startCappedBot } from "./limits/capped-bot.ts";
+import { clusterInputs, helmInputs, qualityInputs } from "./limits/cluster-inputs.ts";
+import { alertInputs, mcpInputs, slackInputs, webhookInputs } from "./limits/http-inputs.ts";
+import { type Inputs, type Surroundings, startSurroundings } from "./limits/surroundings.ts";
+import { operatorInputs, policyInputs, systemInputs } from "./limits/system-inputs.ts";
+
+const maxMemoryMi = 512;
+const maxHoldMs = 250;
+
+/** Each group gets a process of its own. Alerts come last, since their incidents leave work for the next process. */
+const groups: Readonly<Record<string, Inputs>> = {
+  mcp: mcpInputs,
+  webhooks: { ...slackInputs, ...webhookInputs },
+  helm: helmInputs,
+  systems: { ...policyInputs, ...systemInputs, ...qualityInputs },
+  operators: operatorInputs,
+  cluster: clusterInputs,
+  alerts: alertInputs,
+};
+
+export async function measure(pace: Pace): Promise<readonly Figure[]> {
+  const program = process.env.BUILT ?? (await builtProgram());
+  const around = await startSurroundings(pace);
+  const figures: Figure[] = [];
+  try {
+    for (const [name, inputs] of Object.entries(groups)) {
+      if (process.env.ONLY && !process.env.ONLY.split(",").includes(name)) continue;
+      around.configure(name === "systems" ? 1_000 : 0);
+      const bot = await startCappedBot(program, around, name === "webhooks" ? "http" : "socket");
+      figures.push(...(await measureGroup({ name, inputs }, around, bot).finally(() => bot.stop())));
+    }
+  } finally {
+    await around.stop();
+  }
+  const worst = (unit: string) => Math.max(...figures.filter((one) => one.unit === unit).map(({ value }) => value));
+  return [
+    ...figures,
+    { name: "limits.peak-memory", value: worst("Mi"), unit: "Mi", bound: atMost(maxMemoryMi), decides: true },
+    { name: "limits.longest-hold", value: worst("ms"), unit: "ms", bound: atMost(maxHoldMs) },
+  ];
+}
+
+async function measureGroup(
+  group: { readonly name: string; readonly inputs: Inputs },
+  around: Surroundings,
+  bot: CappedBot,
+): Promise<readonly Figure[]> {
+  const figures: Figure[] = [];
+  let usage = await bot.usage();
+  for (const [name, send] of Object.entries(group.inputs)) {
+    await Promise.race([send(around), bot.died]).catch((error: unknown) => {
+      if (process.env.ONLY) return console.log("FAIL", name, String(error));
+      throw new Error(`${name}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    });
+    usage = await bot.usage();
+    if (process.env.ONLY) console.log(name, usage, process.uptime());
+    figures.push({ name: `limits.${name}.hold`, value: usage.holdMs, unit: "ms", bound: atMost(maxHoldMs) });
+  }
+  return [...figures, { name: `limits.${group.name}.peak-memory`, value: usage.peakMi, unit: "Mi" }];
+}

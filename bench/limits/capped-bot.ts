@@ -1,0 +1,69 @@
+// The built program as a child process, with its heap capped and a probe on its main thread.
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { until } from "../../test/cluster/until.ts";
+import { tell } from "../../test/support/talk.ts";
+import { ana } from "../../test/support/town.ts";
+import type { Surroundings } from "./surroundings.ts";
+
+export interface Usage {
+  /** The most CPU time of the main thread between two ticks of a timer, since the last question. */
+  readonly holdMs: number;
+  /** The most resident memory since the start, all threads together. */
+  readonly peakMi: number;
+}
+
+export interface CappedBot {
+  usage(): Promise<Usage>;
+  /** Rejects when the process ends. */
+  readonly died: Promise<never>;
+  stop(): Promise<void>;
+}
+
+export async function startCappedBot(
+  program: string,
+  around: Surroundings,
+  mode: "socket" | "http",
+): Promise<CappedBot> {
+  const { slack, configFile, baseUrl } = around.town;
+  const ofMode = mode === "http" ? { SLACK_SIGNING_SECRET: slack.signingSecret } : { SLACK_APP_TOKEN: slack.appToken };
+  const child = fork(program, ["start", "--config", configFile], {
+    execArgv: [
+      ...(process.env.PROF ? ["--cpu-prof", "--cpu-prof-dir=/tmp/w/limits-prof"] : []),
+      "--max-old-space-size=384",
+      "--import",
+      new URL("probe.mjs", import.meta.url).href,
+    ],
+    env: { ...around.secrets, ...ofMode, SLACK_BOT_TOKEN: slack.botToken, SLACK_API_URL: slack.apiUrl },
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
+  });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream?.on("data", (chunk) => {
+      output = `${output}${chunk}`.slice(-3_000);
+    });
+  const ended = once(child, "exit");
+  const died = ended.then(([code, signal]) =>
+    Promise.reject(new Error(`the bot ended with ${code ?? signal}: ${output}`)),
+  );
+  const listens = () =>
+    fetch(baseUrl).then(
+      () => true,
+      () => undefined,
+    );
+  await Promise.race([died, until({ what: "the bot listens", withinMs: 60_000, everyMs: 100 }, listens)]);
+  if (mode === "socket")
+    await Promise.race([died, slack.waitForConnections(1).then(() => tell(around.town, ana, "status"))]);
+  return {
+    died,
+    async usage() {
+      child.send("usage");
+      const [usage] = await Promise.race([once(child, "message"), died]);
+      return usage as Usage;
+    },
+    async stop() {
+      if (child.connected) child.disconnect();
+      await ended;
+    },
+  };
+}
