@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { stringify } from "yaml";
 import { readConfig } from "../../src/cli/settings.ts";
 import { acceptFile, acceptLine } from "../../src/main/policy.ts";
 import { startNats } from "../../test/integrations/nats/server.ts";
@@ -107,5 +106,6 @@ function withSystems(text: string, { url, natsUrl, teams }: { url: string; natsU
       ...(team % 10 === 0 ? { deny: "Closed." } : { approvals }),
     })),
   ];
-  return withIncidents({}, rules)(text) + stringify(systems, { aliasDuplicateObjects: false });
+  const sections = Object.entries(systems).map(([name, servers]) => `${name}: ${JSON.stringify(servers)}\n`);
+  return withIncidents({}, rules)(text) + sections.join("");
 }

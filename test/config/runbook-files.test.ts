@@ -82,7 +82,7 @@ for (const [what, files, says] of wrong)
 test("Guarantee (limits): a runbook file, all of them together and the configuration file have a size limit", (t) => {
   const padded = (name: string, bytes: number) => `${runbook(name)}#`.padEnd(bytes, "-");
   assert.throws(() => read(t, { "books/a.yaml": padded("a", 2 ** 20 + 1) }), /a\.yaml is larger than 1 MiB/);
-  const five = Object.fromEntries([..."abcde"].map((name) => [`books/${name}.yaml`, padded(name, 2 ** 20)]));
+  const five = Object.fromEntries([..."abcde"].map((name) => [`books/${name}.yaml`, padded(name, 1_000_000)]));
   assert.throws(() => read(t, five), /the files are larger than 4 MiB in all/);
   assert.throws(() => read(t, { "c.yaml": `${main}#`.padEnd(5 * 2 ** 20, "-") }), /c\.yaml is larger than 4 MiB/);
 });
