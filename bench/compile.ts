@@ -1,6 +1,6 @@
 // The measured processes as JavaScript, and the product as it is published: type stripping is for development.
 import { execFile } from "node:child_process";
-import { copyFileSync } from "node:fs";
+import { copyFileSync, globSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { bundle, workers } from "../deploy/bundle.ts";
@@ -24,8 +24,12 @@ export async function packaged(): Promise<string> {
   return tree;
 }
 
-/** The `countersign` program as the package has it. */
+/** The `countersign` program as the package has it. `npm ci` builds one, which is taken unless a source is newer. */
 export async function builtProgram(): Promise<string> {
+  const changedAt = (file: string) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const builtAt = changedAt("dist/src/cli.js");
+  const sources = globSync(["{src,deploy}/**/*.ts", "package-lock.json"], { cwd: root });
+  if (sources.every((file) => changedAt(file) < builtAt)) return join(root, "dist", "src", "cli.js");
   const tree = join(root, ".countersign", "program");
   await bundle([{ in: "src/cli.ts", out: "src/cli" }, ...workers], join(tree, "dist"));
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));

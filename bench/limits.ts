@@ -22,13 +22,16 @@ const groups: Readonly<Record<string, Inputs>> = {
   alerts: alertInputs,
 };
 
-export async function measure(pace: Pace): Promise<readonly Figure[]> {
-  const program = process.env.BUILT ?? (await builtProgram());
-  const around = await startSurroundings(pace);
+/** Far from the limit of memory, and so left out of `--quick`. */
+const onlyHolds = ["systems"];
+
+export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+  const program = await builtProgram();
+  const around = await startSurroundings();
   const figures: Figure[] = [];
   try {
     for (const [name, inputs] of Object.entries(groups)) {
-      if (process.env.ONLY && !process.env.ONLY.split(",").includes(name)) continue;
+      if (quick && onlyHolds.includes(name)) continue;
       around.configure(name === "systems" ? 1_000 : 0);
       const bot = await startCappedBot(program, around, name === "webhooks" ? "http" : "socket");
       figures.push(...(await measureGroup({ name, inputs }, around, bot).finally(() => bot.stop())));
@@ -53,11 +56,9 @@ async function measureGroup(
   let usage = await bot.usage();
   for (const [name, send] of Object.entries(group.inputs)) {
     await Promise.race([send(around), bot.died]).catch((error: unknown) => {
-      if (process.env.ONLY) return console.log("FAIL", name, String(error));
       throw new Error(`${name}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
     });
     usage = await bot.usage();
-    if (process.env.ONLY) console.log(name, usage, process.uptime());
     figures.push({ name: `limits.${name}.hold`, value: usage.holdMs, unit: "ms", bound: atMost(maxHoldMs) });
   }
   return [...figures, { name: `limits.${group.name}.peak-memory`, value: usage.peakMi, unit: "Mi" }];

@@ -29,7 +29,6 @@ export async function startCappedBot(
   const ofMode = mode === "http" ? { SLACK_SIGNING_SECRET: slack.signingSecret } : { SLACK_APP_TOKEN: slack.appToken };
   const child = fork(program, ["start", "--config", configFile], {
     execArgv: [
-      ...(process.env.PROF ? ["--cpu-prof", "--cpu-prof-dir=/tmp/w/limits-prof"] : []),
       "--max-old-space-size=384",
       "--import",
       new URL("probe.mjs", import.meta.url).href,

@@ -25,10 +25,10 @@ export const helmInputs: Inputs = {
   "helm.most-values": release("largest", settings(99_000), /Values of/),
 };
 
-/** One page of 500 events, each with this many fields of 30 bytes. */
+/** One page of 500 events, each with this many fields of 50 bytes. */
 function events(fields: number, expected: RegExp): Inputs[string] {
   return (around) => {
-    const fieldsV1 = Object.fromEntries(times(fields, (index) => [`f:a-field-of-an-object-${index}`, {}]));
+    const fieldsV1 = Object.fromEntries(times(fields, (index) => [`f:a-long-field-of-an-object-in-the-list-${index}`, {}]));
     const items = times(500, (index) => ({
       metadata: { name: `e-${index}`, namespace: "shop", managedFields: [{ manager: "kubelet", fieldsV1 }] },
       involvedObject: { kind: "Pod", name: "checkout", namespace: "shop" },
@@ -41,8 +41,8 @@ function events(fields: number, expected: RegExp): Inputs[string] {
 }
 
 export const clusterInputs: Inputs = {
-  "cluster.too-large-list": events(4_000, /is larger than 48 MiB/),
-  "cluster.largest-list": events(2_900, /Pulled/),
+  "cluster.too-large-list": events(2_500, /is larger than 48 MiB/),
+  "cluster.largest-list": events(1_980, /Pulled/),
 };
 
 function validation(name: string, log: string, expected: RegExp): Inputs[string] {

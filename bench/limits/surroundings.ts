@@ -12,9 +12,8 @@ import { webhookToken, withIncidents } from "../../test/support/incidents.ts";
 import { letAccount } from "../../test/support/procedures.ts";
 import { tell } from "../../test/support/talk.ts";
 import { ana } from "../../test/support/town.ts";
-import type { Pace } from "../benchmark.ts";
 
-export interface Surroundings extends Pace {
+export interface Surroundings {
   readonly town: AgentTown;
   readonly secrets: Readonly<Record<string, string>>;
   /** What Prometheus and Loki answer to a query, and what the pod of the validation has logged. */
@@ -41,7 +40,7 @@ export const times = <T>(length: number, make: (index: number) => T): T[] =>
 
 const labels = JSON.stringify({ status: "success", data: ["namespace", "pod", "detected_level"] });
 
-export async function startSurroundings(pace: Pace): Promise<Surroundings> {
+export async function startSurroundings(): Promise<Surroundings> {
   const ending: (() => Promise<void> | void)[] = [];
   const t = { after: (work: () => Promise<void> | void) => void ending.push(work) };
   const served: Surroundings["served"] = { answer: () => "{}", log: "" };
@@ -69,7 +68,6 @@ export async function startSurroundings(pace: Pace): Promise<Surroundings> {
     GITHUB_SECRET: githubSecret,
   };
   return {
-    ...pace,
     town,
     served,
     secrets: { ...secrets, WEBHOOK_TOKEN: webhookToken, GITHUB_KEY: String(appKey) },

@@ -19,10 +19,10 @@ export const jsonLimits = {
   outsideSystem: { maxValues: 1_000_000, maxDepth },
   /** 20,000 alerts with 60 labels and annotations each. */
   alerts: { maxValues: 1_500_000, maxDepth },
-  /** A list of 2,000 pods of 20 kB. */
-  cluster: { maxValues: 3_000_000, maxDepth },
+  /** Twice a page of 1,000 pods with 1,000 values each. */
+  cluster: { maxValues: 2_000_000, maxDepth },
   /** For what is never walked to its leaves. Kubernetes stores up to 10,000 levels, and one such object must not stop a watch. */
-  clusterAnyDepth: { maxValues: 3_000_000, maxDepth: 10_100 },
+  clusterAnyDepth: { maxValues: 2_000_000, maxDepth: 10_100 },
 } as const satisfies Record<string, JsonLimits>;
 
 /** As the second argument of `JSON.parse`. `source` is a number or a string as it was written. */

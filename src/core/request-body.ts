@@ -45,6 +45,8 @@ function collect<Refused>(
     if (request.destroyed) return reject(new Error("the client has gone"));
     const declared = Number(request.headers["content-length"] ?? 0);
     const chunks: Buffer[] = [];
+    // With a declared length the body is held once, not as chunks and a copy of them.
+    let whole: Buffer | null = null;
     let size = 0;
     const refuse = (refused: Refused): void => {
       request.off("data", take).off("end", finish).resume();
@@ -52,14 +54,20 @@ function collect<Refused>(
       resolve(refused);
     };
     const take = (chunk: Buffer): void => {
+      if (whole === null) chunks.push(chunk);
+      else chunk.copy(whole, size);
       size += chunk.length;
-      chunks.push(chunk);
       const refused = reserve(size);
       if (refused !== null) refuse(refused);
     };
-    const finish = (): void => resolve(Buffer.concat(chunks.splice(0)));
+    const finish = (): void => {
+      request.off("data", take);
+      resolve(whole?.subarray(0, size) ?? Buffer.concat(chunks.splice(0)));
+      whole = null;
+    };
     request.on("data", take).once("end", finish).on("error", reject);
     const refused = reserve(declared);
     if (refused !== null) refuse(refused);
+    else if (declared > smallBytes) whole = Buffer.alloc(declared);
   });
 }

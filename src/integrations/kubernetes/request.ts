@@ -1,5 +1,6 @@
 // The one HTTP function of the adapter: deadline, credentials, user agent; an answer, or why there is none.
 
+import { StringDecoder } from "node:string_decoder";
 import type { Dispatcher } from "undici";
 import type { Json } from "../../core/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -57,7 +58,7 @@ interface Sending {
   begun: boolean;
 }
 
-/** The largest object is some 3 MB. An answer takes four times its size while it is read. */
+/** The largest object is some 3 MB. An answer takes several times its size while it is read. */
 export const maxAnswerBytes = 48 * 2 ** 20;
 
 /** Errors of the connection itself, before a byte of the call could leave. */
@@ -202,14 +203,15 @@ const limitsOf = ({ limits, accept = "" }: Ask): JsonLimits =>
 
 /** The text of a stream; null beyond the limit of an answer. */
 export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string | null> {
-  const parts: Uint8Array[] = [];
-  let size = 0;
+  // Decoded as it comes, so that the bytes need not be kept.
+  const decoder = new StringDecoder();
+  let [text, size] = ["", 0];
   for await (const chunk of chunks) {
     size += chunk.length;
     if (size > maxAnswerBytes) return null;
-    parts.push(chunk);
+    text += decoder.write(chunk);
   }
-  return Buffer.concat(parts).toString("utf8");
+  return text + decoder.end();
 }
 
 const longInteger = /[[:,]\s*-?\d{16}/;

@@ -55,7 +55,7 @@ describe("kubernetes watches", () => {
     const pods = playPods(() => [deep("a")]);
     at.server.script(({ path, query }, response) => {
       if (path !== "/api/v1/pods" || query.get("limit") !== "250") return false;
-      response.end(`{"items":[${"0,".repeat(3_000_000)}0]}`);
+      response.end(`{"items":[${"0,".repeat(2_000_000)}0]}`);
       return true;
     });
     at.clusters.start();
