@@ -28,11 +28,7 @@ export async function startCappedBot(
   const { slack, configFile, baseUrl } = around.town;
   const ofMode = mode === "http" ? { SLACK_SIGNING_SECRET: slack.signingSecret } : { SLACK_APP_TOKEN: slack.appToken };
   const child = fork(program, ["start", "--config", configFile], {
-    execArgv: [
-      "--max-old-space-size=384",
-      "--import",
-      new URL("probe.mjs", import.meta.url).href,
-    ],
+    execArgv: ["--max-old-space-size=384", "--import", new URL("probe.mjs", import.meta.url).href],
     env: { ...around.secrets, ...ofMode, SLACK_BOT_TOKEN: slack.botToken, SLACK_API_URL: slack.apiUrl },
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });

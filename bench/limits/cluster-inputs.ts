@@ -28,7 +28,9 @@ export const helmInputs: Inputs = {
 /** One page of 500 events, each with this many fields of 50 bytes. */
 function events(fields: number, expected: RegExp): Inputs[string] {
   return (around) => {
-    const fieldsV1 = Object.fromEntries(times(fields, (index) => [`f:a-long-field-of-an-object-in-the-list-${index}`, {}]));
+    const fieldsV1 = Object.fromEntries(
+      times(fields, (index) => [`f:a-long-field-of-an-object-in-the-list-${index}`, {}]),
+    );
     const items = times(500, (index) => ({
       metadata: { name: `e-${index}`, namespace: "shop", managedFields: [{ manager: "kubelet", fieldsV1 }] },
       involvedObject: { kind: "Pod", name: "checkout", namespace: "shop" },

@@ -39,7 +39,7 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
 const parses = /\bJSON\s*\.\s*parse\b|(?<!View\(\w+\))\.json(?:<[^>]*>)?\(\s*\)/g;
 const comments = /^\s*(?:\/\/|\/?\*).*$/gm;
 
-test("Guarantee (limits): JSON from outside is parsed only by the reader that counts values and depth first", () => {
+test("Guarantee (input): JSON from outside is parsed only by the reader that counts values and depth first", () => {
   const found = globSync("src/**/*.ts")
     .filter((file) => !ownRecords.some((folder) => file.startsWith(folder)) && !fakes.test(file))
     .map((file) => [file, readFileSync(file, "utf8").replace(comments, "").match(parses)?.length ?? 0] as const)

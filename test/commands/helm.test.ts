@@ -112,7 +112,7 @@ test("list, history and status read a release", async () => {
   assert.match(await bench.read("helm status blog,a=b -n web"), /^bad-argument/);
 });
 
-test("Guarantee (limits): a release with too many values, or nested too deeply, is refused with that cause", async () => {
+test("Guarantee (input): a release with too many values, or nested too deeply, is refused with that cause", async () => {
   assert.match(await bench.read("helm status crowded -n web"), /crowded has more than 100,000 JSON values/);
   assert.match(await bench.read("helm values deep -n web"), /deep is nested deeper than 200 levels/);
 });

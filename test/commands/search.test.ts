@@ -136,7 +136,7 @@ test("a line is one line without colours, its secrets are hidden before it is cu
   assert.match(long, /password=\[redacted.*… \(5\d{3} characters\)$/);
 });
 
-test("Guarantee (limits): a long line is cut before it is redacted, and no half of a secret shows", () => {
+test("Guarantee (input): a long line is cut before it is redacted, and no half of a secret shows", () => {
   // Blanks and long secrets shrink, which brings the place of the cut into view.
   for (const filler of [" ", "eyJhbGciOiJ.eyJzdWIiOiJ"])
     for (const window of [4_696, 9_392, 75_136])

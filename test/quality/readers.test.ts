@@ -92,7 +92,7 @@ test("a log of nothing but brackets or one long string is read to its end", asyn
     assert.match((await gx(piece.repeat(50_000))).trouble ?? "", /has no result/);
 });
 
-test("Guarantee (limits): a log with an object beyond the limits names the limit and never passes", async () => {
+test("Guarantee (input): a log with an object beyond the limits names the limit and never passes", async () => {
   const deep = `{"rows":${"[".repeat(300)}${"]".repeat(300)}}\n`;
   assert.deepEqual(await gx(deep + resultOf("gx-passed")), {
     tally: null,

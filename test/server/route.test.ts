@@ -24,7 +24,7 @@ async function serve(t: TestContext, route: Route) {
 
 const hook = { method: "POST", path: "/hook", maxBodyBytes: 6 * 2 ** 20, answer: () => plain(200, "ok") } as const;
 
-test("Guarantee (limits): large bodies in flight share one budget, and small ones always pass", async (t) => {
+test("Guarantee (input): large bodies in flight share one budget, and small ones always pass", async (t) => {
   const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const { post } = await serve(t, {
     ...hook,

@@ -166,7 +166,7 @@ test("Guarantee (operators): get operator and apply keep their meaning for Kuber
   assert.equal(await verbOf("apply", '{"apiVersion":"v1","kind":"Secret","type":"operator"}'), "apply");
 });
 
-test("Guarantee (limits): the patterns of an operator's manifest share one budget, in which each counts once", async () => {
+test("Guarantee (input): the patterns of an operator's manifest share one budget, in which each counts once", async () => {
   const type = (name: string, last: (index: number) => string) => {
     const fields = Array.from({ length: 9 }, (_, index) => [
       `f${index}`,

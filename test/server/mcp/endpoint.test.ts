@@ -62,7 +62,7 @@ test("a call with too many values, or nested too deeply, is refused with the lim
   assert.match(await refusalOf('{"a":'.repeat(201)), /^The request is nested deeper than 200 levels\./);
 });
 
-test("Guarantee (limits): large calls of all agents share one budget of bytes until they are answered", async (t) => {
+test("Guarantee (input): large calls of all agents share one budget of bytes until they are answered", async (t) => {
   const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<typeof plan>()];
   const propose = () => {
     begun.resolve();
