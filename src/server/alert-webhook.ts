@@ -7,6 +7,9 @@ import type { ClusterScope } from "../core/cluster-scope.ts";
 import { digestOfText } from "../core/digest.ts";
 import type { Json } from "../core/json.ts";
 import { at, listAt, mapAt, numberAt, textAt } from "../core/json.ts";
+import { jsonLimits } from "../core/read-json.ts";
+import { readLargeJson } from "../core/read-large-json.ts";
+import { mapInSlices } from "../core/turns.ts";
 import type { Route } from "./route.ts";
 import { plain } from "./route.ts";
 
@@ -20,6 +23,7 @@ export interface AlertWebhook {
 }
 
 const alertsMost = 20_000;
+const maxLabels = 1_000;
 
 export function alertRoute({ token, senders, take }: AlertWebhook): Route {
   const hash = (text: string) => createHash("sha256").update(text).digest();
@@ -34,7 +38,7 @@ export function alertRoute({ token, senders, take }: AlertWebhook): Route {
       return timingSafeEqual(hash(given), hash(wanted)) ? null : plain(401, "the bearer token is missing or wrong\n");
     },
     async answer({ body }) {
-      const alerts = readDelivery(body, senders());
+      const alerts = await readDelivery(body, senders());
       if (typeof alerts === "string") return plain(400, `${alerts}\n`);
       await take(alerts);
       return plain(200, "ok\n");
@@ -43,18 +47,18 @@ export function alertRoute({ token, senders, take }: AlertWebhook): Route {
 }
 
 /** The alerts, or what is wrong. Source: prometheus.io/docs/alerting/latest/configuration, webhook_config. */
-export function readDelivery(body: string, senders: readonly ClusterScope[]): readonly SentAlert[] | string {
-  let delivery: Json;
-  try {
-    delivery = JSON.parse(body.trim()) as Json;
-  } catch {
-    return "the body is not JSON";
-  }
+export async function readDelivery(
+  body: string,
+  senders: readonly ClusterScope[],
+): Promise<readonly SentAlert[] | string> {
+  const json = await readLargeJson(body.trim(), jsonLimits.alerts);
+  if (json.kind !== "json") return `the body ${json.problem}`;
+  const delivery = json.value;
   if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
   const all = listAt(delivery, "alerts");
   if (all.length > alertsMost)
     return `the body has ${all.length} alerts, and the limit is ${alertsMost}: set max_alerts`;
-  const read = all.map((one) => readAlert(one, senders));
+  const read = await mapInSlices(all, (one) => readAlert(one, senders));
   const wrong = read.findIndex((one) => typeof one === "string");
   const group = {
     key: digestOfText(textAt(delivery, "groupKey")),
@@ -70,6 +74,8 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
   const since = Date.parse(startsAt);
   if (Number.isNaN(since) || !/T.*(Z|[+-]\d\d:\d\d)$/i.test(startsAt))
     return "has no startsAt such as 2026-12-24T14:02:00Z";
+  const crowded = ["labels", "annotations"].find((key) => Object.keys(mapAt(alert, key)).length > maxLabels);
+  if (crowded !== undefined) return `has more than ${maxLabels} ${crowded}`;
   const texts = (key: string) =>
     Object.fromEntries(Object.keys(mapAt(alert, key)).map((name) => [name, textAt(alert, key, name)]));
   const labels = texts("labels");

@@ -7,11 +7,13 @@ import { patternsIn, plainLine } from "../../src/commands/cluster/parts/log-text
 import { search } from "../../src/commands/cluster/search.ts";
 import { emptyScope } from "../../src/core/cluster-scope.ts";
 import type { Message } from "../../src/core/message.ts";
+import { oneLine } from "../../src/core/one-line.ts";
 import type { Target } from "../../src/core/params.ts";
 import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { LogLine, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
 import type { LogServer } from "../../src/core/ports/systems.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
+import { redactedStart } from "../../src/core/redacted-start.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
 import { asking, refTo, refusedAs, said } from "./make.ts";
 
@@ -154,13 +156,30 @@ test("a line is one line without colours, its secrets are hidden before it is cu
   assert.match(long, /password=\[redacted.*… \(5\d{3} characters\)$/);
 });
 
-test("lines that differ only in numbers, ids and times are one pattern", () => {
+test("Guarantee (input): a long line is cut before it is redacted, and no half of a secret shows", () => {
+  // Blanks and long secrets shrink, which brings the place of the cut into view.
+  for (const filler of [" ", "eyJhbGciOiJ.eyJzdWIiOiJ"])
+    for (const window of [4_696, 9_392, 75_136])
+      for (const inside of [12, 20, 28]) {
+        const before = `${filler.padEnd(window - inside - 1, filler.at(-1))} `;
+        const line = `${before}postgres://ana:correct-horse-battery@db/shop ${"z".repeat(20_000)}`;
+        for (const shown of [plainLine(line), oneLine(line, 300)]) assert.doesNotMatch(shown, /ana:|correct/);
+      }
+  const seen: number[] = [];
+  redactedStart("a=b ".repeat(1_000_000), 300, (text) => {
+    seen.push(text.length);
+    return text;
+  });
+  assert.deepEqual(seen, [4_696]);
+});
+
+test("lines that differ only in numbers, ids and times are one pattern", async () => {
   const texts = [
     "2026-01-05T10:00:00.123Z order 17 of 10.0.3.7 failed: 5f2c9c3e-1111-2222-3333-444455556666 deadbeef01",
     "2026-01-05T10:00:01Z order 4 of 10.0.3.8 failed: 5f2c9c3e-1111-2222-3333-444455556667 0xBEEF",
     "added feedback",
   ];
-  assert.deepEqual(patternsIn(texts, 5), [
+  assert.deepEqual(await patternsIn(texts, 5), [
     { text: "<TIME> order <N> of <IP> failed: <UUID> <HEX>", count: 2 },
     { text: "added feedback", count: 1 },
   ]);

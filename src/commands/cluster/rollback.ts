@@ -87,12 +87,12 @@ export const rollback = defineChange({
     const current = revisions.at(-1);
     if (sameMeaning(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
       return (
- checkRolledOut(live) ??
-      refuse(
-        asked === undefined ? "already-so" : "already-done",
-        `${name} already runs revision ${args.to ?? wanted.revision}${(args.to ?? wanted.revision) === wanted.revision ? "" : `, as revision ${wanted.revision}`}.`,
-        `To choose another one: \`/ops history ${name}\``,
-)
+        checkRolledOut(live) ??
+        refuse(
+          asked === undefined ? "already-so" : "already-done",
+          `${name} already runs revision ${args.to ?? wanted.revision}${(args.to ?? wanted.revision) === wanted.revision ? "" : `, as revision ${wanted.revision}`}.`,
+          `To choose another one: \`/ops history ${name}\``,
+        )
       );
     }
     const better = lastReady(revisions, mapAt(live.object, "spec", "template"));

@@ -53,10 +53,14 @@ export const sync = defineChange({
     // The time of this look, since the plan is made again right before the write.
     const when = { now: clock.now(), how: "readToWrite" } as const;
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
- return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };
+    return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };
   },
   decide: ({ app, windows }, args, asking) => {
-    if (windows !== null) return whySyncedSince(app, args.to, asking) ?? withBadRevision(argoDraft({ ...app, windows }, args, asking), app, args.to);
+    if (windows !== null)
+      return (
+        whySyncedSince(app, args.to, asking) ??
+        withBadRevision(argoDraft({ ...app, windows }, args, asking), app, args.to)
+      );
     const name = fullName(app.ref);
     if (args.to !== undefined || args.for !== undefined)
       return refuse(

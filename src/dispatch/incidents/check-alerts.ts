@@ -72,7 +72,7 @@ async function differences(
 /** The alerts that were left out are not stored, so nothing about the service may be listed any more. */
 async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: Listing): Promise<boolean> {
   if ((incident.truncatedGroups ?? []).length === 0 || !listing.isComplete) return false;
-  if ([...listing.firing.values()].some(({ alert }) => isAbout(deps, incident, alert))) return false;
+  if ([...listing.firing.values()].some(({ alert }) => isAbout(incident, alert))) return false;
   const known = await deps.store.incidents.alertsOf(incident.id);
   return known.some((one) => hasEnded(one, listing));
 }

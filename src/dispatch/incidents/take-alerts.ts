@@ -119,8 +119,7 @@ function allClear(incident: Incident): readonly Message[] {
   return [notice("ok", [`No alert of ${id} fires any more.`], [commandButton("Resolve", `incident resolve ${id}`)])];
 }
 
-export const isAbout = (incident: Incident, alert: FiredAlert): boolean =>
-  takesAlertsOf(incident, subjectOf(alert));
+export const isAbout = (incident: Incident, alert: FiredAlert): boolean => takesAlertsOf(incident, subjectOf(alert));
 
 async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;

@@ -11,7 +11,9 @@ export function supposedChange(
   { args, places: given }: Pick<Question, "args" | "places">,
 ): Pick<Question, "places" | "implied"> {
   const operation = action.intent === "delete" ? "delete" : "update";
-  const places = given.map((place): Place => madeFrom(action, place) ?? (place.name === "" ? place : { operation, ...place }));
+  const places = given.map(
+    (place): Place => madeFrom(action, place) ?? (place.name === "" ? place : { operation, ...place }),
+  );
   const typedPlaces = given
     .filter((place) => madeFrom(action, place) !== null)
     .map(({ operation: _, replicas: __, ...place }) => place);

@@ -1,5 +1,5 @@
 // How one cluster is reached: server, credentials and one shared dispatcher, from a kubeconfig context or the pod's account.
-import { readFileSync } from "node:fs";
+
 import type { RequestOptions } from "node:https";
 import { dirname, resolve } from "node:path";
 import { type Cluster, KubeConfig, loadYaml } from "@kubernetes/client-node";
@@ -7,6 +7,7 @@ import { Agent, type Dispatcher, ProxyAgent } from "undici";
 import type { ClusterConfig } from "../../core/config.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json.ts";
 import { textOrThrow } from "../../core/written.ts";
+import { readLimited } from "../../files/read-limited.ts";
 
 export interface Endpoint {
   readonly server: string;
@@ -69,9 +70,9 @@ export async function connect(
 function load(access: ClusterConfig["access"]): KubeConfig {
   const config = new AsKubectl();
   if (access.kind === "in-cluster") config.loadFromCluster();
-  else if (access.file !== null) config.loadFromFile(access.file);
   // client-node reads the later files of KUBECONFIG by itself, and does not say which one failed.
-  else withoutQuotes("one of the later files in KUBECONFIG", () => config.loadFromDefault());
+  else if (access.file === null) withoutQuotes("one of the later files in KUBECONFIG", () => config.loadFromDefault());
+  else config.loadFromFile(access.file);
   if (access.kind === "kubeconfig" && access.context !== null) {
     if (config.getContextObject(access.context) === null)
       throw new Error(`the kubeconfig has no context ${access.context}`);
@@ -107,7 +108,7 @@ const nobody = "nobody of the kubeconfig";
  */
 class AsKubectl extends KubeConfig {
   override loadFromFile(file: string, options?: Parameters<KubeConfig["loadFromFile"]>[1]): void {
-    const text = textOrThrow(readFileSync(file), file);
+    const text = textOrThrow(readLimited(file), file);
     withoutQuotes(`the kubeconfig ${file}`, () => this.loadFromString(text, options));
     this.makePathsAbsolute(dirname(file));
   }
@@ -153,7 +154,8 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
     const { url, certificateAuthority } = publicServer;
     return {
       server: url,
-      certificateAuthority: certificateAuthority === undefined ? authority : readFileSync(certificateAuthority, "utf8"),
+      certificateAuthority:
+        certificateAuthority === undefined ? authority : readLimited(certificateAuthority).toString(),
     };
   }
   const { server, tlsServerName = "", proxyUrl = "" } = cluster;
@@ -167,7 +169,7 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
 /** From the kubeconfig itself or from the file that it names. */
 function authorityOf(cluster: { readonly caData?: string; readonly caFile?: string }): string | null {
   if (cluster.caData !== undefined && cluster.caData !== "") return Buffer.from(cluster.caData, "base64").toString();
-  return cluster.caFile === undefined || cluster.caFile === "" ? null : readFileSync(cluster.caFile, "utf8");
+  return cluster.caFile === undefined || cluster.caFile === "" ? null : readLimited(cluster.caFile).toString();
 }
 
 const loopback: ReadonlySet<string> = new Set(["127.0.0.1", "[::1]", "localhost"]);

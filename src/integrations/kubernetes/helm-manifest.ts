@@ -1,18 +1,25 @@
 // The manifest of a Helm release. Helm keeps the release as JSON, gzipped and in base64 (helm pkg/storage/driver/util.go).
+
 import { gunzipSync } from "node:zlib";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json.ts";
+import { type JsonResult, jsonLimits, notJson, readJson } from "../../core/read-json.ts";
 import { parsed } from "./request.ts";
 
 export const mostReleaseBytes = 16_000_000;
 
-/** From `data.release` of its Secret, secrets included. Null where it is unreadable or too large. */
-export function helmReleaseIn(base64: string): JsonObject | null {
+/** From `data.release` of its Secret, secrets included. */
+export function readHelmRelease(base64: string): JsonResult {
   try {
-    const release: unknown = JSON.parse(unpack(base64));
-    return isJsonObject(release) ? release : null;
+    return readJson(unpack(base64), jsonLimits.helmRelease);
   } catch {
-    return null;
+    return notJson;
   }
+}
+
+/** Null where it is unreadable or too large. */
+export function helmReleaseIn(base64: string): JsonObject | null {
+  const read = readHelmRelease(base64);
+  return read.kind === "json" && isJsonObject(read.value) ? read.value : null;
 }
 
 /** The documents of these kinds, and never the release's values. Null where it is unreadable. */
@@ -27,7 +34,7 @@ export function helmManifestIn(base64: string, kinds: readonly string[]): string
 
 /** The values of a release that `helmReleaseIn` has read, with each integer beyond 2^53 as the text of its digits. */
 export function configDigitsIn(base64: string): JsonObject {
-  return mapAt(parsed(unpack(base64)), "config");
+  return mapAt(parsed(unpack(base64), jsonLimits.helmRelease), "config");
 }
 
 function unpack(base64: string): string {

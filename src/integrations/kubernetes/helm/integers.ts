@@ -1,7 +1,9 @@
 // Passes integers to Helm as `--set` arguments. Helm reads every number in a values file as a float, and prints 1000000 as 1e+06.
+
 import type { NumberTypes, StoredIntegers } from "../../../core/helm.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json.ts";
-import { isInt64, mergedValues, withSecretValues } from "../../../kubernetes/helm-values.ts";
+import { maskFields } from "../../../core/secret-fields.ts";
+import { isInt64, mergedValues } from "../../../kubernetes/helm-values.ts";
 
 type Path = readonly (string | number)[];
 
@@ -39,7 +41,7 @@ function storedArgs(release: JsonObject, set: JsonObject, stored: StoredIntegers
   const kept = mergedValues(config, set);
   // Other processes can read arguments, so a number under a secret name stays on standard input.
   const numbers = wholeNumbersIn(
-    withSecretValues(config, () => ""),
+    maskFields(config, () => ""),
     [],
   ).filter(({ path, value }) => at(kept, ...path) === value && at(set, ...path) === undefined);
   const printed = printedNumbers(release);
