@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { galleryPercent } from "../../demo/cluster/seed/storefront.ts";
 import { type Json, numberAt } from "../../src/core/json.ts";
 import { posted, until } from "../support/incidents.ts";
-import { errorsApartFromLeaps, hurried } from "../support/story.ts";
+import { errorsOf, hurried } from "../support/story.ts";
 import { approve, ask, cardSays, tell, tellOnce } from "../support/talk.ts";
 import { ana, ben, chloe, eve, finn } from "../support/town.ts";
 import type { KeptDemo } from "./kept-demo.ts";
@@ -92,7 +92,7 @@ export const goesOn: Story = (opened) => {
   test("the audit log is whole after all of it, and nothing was logged as an error", async () => {
     assert.match(await tell(opened(), ana, "audit verify"), /entries are intact/);
     // By a hurried clock, PostgreSQL's queue may answer late. Jobs are then read from the table.
-    const errors = errorsApartFromLeaps(opened()).filter((line) => !/job queue is down.*no answer within/.test(line));
+    const errors = errorsOf(opened()).filter((line) => !/job queue is down.*no answer within/.test(line));
     assert.deepEqual(errors, []);
   });
 };

@@ -40,6 +40,20 @@ const town = await sharedWholeDemo((config) => ({
   },
 }));
 
+/** Everybody may list these in the whole cluster. */
+function letList(resource, verbs) {
+  const apiGroup = "rbac.authorization.k8s.io";
+  const named = { apiVersion: `${apiGroup}/v1`, metadata: { name: `list-${resource}` } };
+  town.cluster.objects.put({ ...named, kind: "ClusterRole", rules: [{ apiGroups: ["*"], resources: [resource], verbs }] });
+  town.cluster.objects.put({
+    ...named,
+    kind: "ClusterRoleBinding",
+    roleRef: { apiGroup, kind: "ClusterRole", name: named.metadata.name },
+    subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
+  });
+}
+for (const resource of ["pods", "nodes", "secrets", "poddisruptionbudgets", "daemonsets"]) letList(resource, ["get", "list", "watch"]);
+
 test("Guarantee (policy): whoever is denied the basic reads of a cluster gets its content by no other read", async () => {
   const reading = [...verbs.values()].filter(
     ({ kind, needs, system }) => kind === "read" && needs.includes("clusters") && !system,
@@ -58,22 +72,6 @@ test("Guarantee (policy): whoever is denied the basic reads of a cluster gets it
 test("`changes` leaves out the Secrets that a rule keeps from somebody, and says so", async () => {
   town.cluster.objects.put({ apiVersion: "v1", kind: "Secret", metadata: { name: "signing-key", namespace: "shop" } });
   town.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "banner", namespace: "shop" } });
-  const apiGroup = "rbac.authorization.k8s.io";
-  const apiVersion = `${apiGroup}/v1`;
-  const metadata = { name: "secret-names" };
-  town.cluster.objects.put({
-    apiVersion,
-    kind: "ClusterRole",
-    metadata,
-    rules: [{ apiGroups: [""], resources: ["secrets"], verbs: ["list", "watch"] }],
-  });
-  town.cluster.objects.put({
-    apiVersion,
-    kind: "ClusterRoleBinding",
-    metadata,
-    roleRef: { apiGroup, kind: "ClusterRole", name: metadata.name },
-    subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
-  });
   assert.match(await tellOnce(town, ana, "changes shop", /^(?![\s\S]*signing-key)/), /signing-key/);
   const answer = await tell(town, chloe, "changes shop");
   assert.match(answer, /banner.*what the policy denies you/s);
