@@ -127,6 +127,14 @@ test("apps and workloads without controllers, on one bot", async (t) => {
     },
   );
 
+  await t.test("Guarantee (approvals): A short suspension does not stand for a longer one", async () => {
+    objects.put(app("Application", "news", { ...to("shop"), syncPolicy: { automated: {} } }));
+    const long = await ask(town, ana, "suspend news for 8h");
+    await carriedOut(town, ana, "suspend news for 1h");
+    await approve(town, ben, long);
+    assert.match(await cardSays(town, long, /failed|already done/), /Nothing was changed.*already suspended/s);
+  });
+
   await t.test("apps names the sync window", async () => {
     const syncWindows = [{ kind: "allow", schedule: "0 0 1 1 *", duration: "1s", applications: ["leaf"] }];
     objects.edit({ kind: "AppProject", namespace: "argocd", name: "default" }, { spec: { syncWindows } });

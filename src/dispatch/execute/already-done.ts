@@ -1,8 +1,10 @@
 // Ends a request whose goal is reached, right before it would run or as soon as another request has reached it.
 
+import { canonicalJson } from "../../core/digest.ts";
 import { releaseIn } from "../../core/helm.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { textAt } from "../../core/json.ts";
+import { at, textAt } from "../../core/json.ts";
+import { fullName } from "../../core/kube.ts";
 import { objectChanges, type Plan, type PreviewedChange } from "../../core/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -12,7 +14,7 @@ import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { waiting } from "../request/asked-before.ts";
 import { requestsLike } from "../request/duplicates.ts";
-import { isMadeIn, isRepeatable, reachesGoalOf } from "../request/same-change.ts";
+import { isMadeIn, isRepeatable, isSameChange, reachesGoalOf } from "../request/same-change.ts";
 import { transition } from "../request/transition.ts";
 import { type Acting, actAs, type Executing, planAgain } from "./executing.ts";
 
@@ -34,6 +36,8 @@ export async function endIfAlreadyDone(
   if (isUnchanged || !canBeDoneByAnother(request)) return null;
   const other = await lastToReach(deps, request);
   if (other !== undefined && other.state !== "done" && other.state !== "verifying") return null;
+  const hasSameTerms = other !== undefined && isSameChange(other, request);
+  if (!hasSameTerms && (await isTemporary(deps, request))) return null;
   const isReached =
     other === undefined
       ? await isReachedOutside(acting, request, again)
@@ -51,6 +55,19 @@ async function lastToReach({ store }: Deps, request: Request): Promise<Request |
     .filter((one) => one.execution !== null && (one.endedAt ?? Infinity) >= request.createdAt)
     .toSorted((a, b) => (b.execution?.startedAt ?? 0) - (a.execution?.startedAt ?? 0))
     .find((one) => reachesGoalOf(one, request));
+}
+
+/** Whether the request has an end, or writes a field that the bot will put back. An equal value then lasts for another time. */
+async function isTemporary({ store }: Deps, { plan }: Request): Promise<boolean> {
+  if (plan.end !== undefined) return true;
+  const running = (await store.timed.all()).filter(({ outcome }) => outcome === null);
+  return objectChanges(plan.changes).some(({ object, before, after }) =>
+    running.some(
+      ({ object: held, field }) =>
+        fullName(held) === fullName(object) &&
+        canonicalJson(at(before, ...field) ?? null) !== canonicalJson(at(after, ...field) ?? null),
+    ),
+  );
 }
 
 async function idToShow({ store }: Deps, other: Request, to: Request): Promise<RequestId | null> {
@@ -75,8 +92,7 @@ async function isReachedOutside(acting: Acting, request: Request, again: Plan | 
 
 async function areObjectsSo(acting: Acting, { plan }: Request): Promise<boolean> {
   const changes = objectChanges(plan.changes);
-  // The bot undoes a temporary change by itself, and nobody promises that of an equal value.
-  if (changes.length === 0 || changes.length < plan.changes.length || plan.end !== undefined) return false;
+  if (changes.length === 0 || changes.length < plan.changes.length) return false;
   for (const change of changes) if (!(await isObjectSo(acting, change))) return false;
   return true;
 }
