@@ -32,10 +32,12 @@ export function mayBreak(rule: BreakGlass | undefined, { request, by, question }
   if (request.plan.drill !== undefined) return neverADrill();
   if (statementIn(request.plan) !== undefined) return neverAStatement();
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
-  return (
-    mayUse(rule, by) ??
-    (isPolicy ? neverThePolicy() : reaches(rule, asTypedRollback(rule, request.plan, question), request.plan.title))
-  );
+  return mayUse(rule, by) ?? (isPolicy ? neverThePolicy() : reachesPlan(rule, request.plan, question));
+}
+
+/** As `reaches`, and also by the way that a typed `rollback` took. */
+export function reachesPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
+  return reaches(rule, asTypedRollback(rule, plan, question), plan.title);
 }
 
 /**

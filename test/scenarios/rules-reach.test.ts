@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { parse } from "yaml";
+import { revisions } from "../../demo/gitops/seed.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { breakGlass } from "../support/glass.ts";
 import { ask, cardSays, idOf, tell, tellOnce } from "../support/talk.ts";
@@ -25,6 +26,11 @@ const town = await sharedWholeDemo((config) => ({
       { name: "reads", when: { actions: ["read", "own"] }, allow: true },
       { name: "systems", when: { system: "*", actions: ["read", "change"] }, allow: true },
       ...["production-changes", "undo-quickly"].map(ofExample),
+      {
+        ...ofExample("undo-quickly"),
+        name: "chloe-syncs",
+        when: { verbs: ["sync", "apply", "rollback"], subjects: chloe },
+      },
       { name: "blind", when: { verbs: basicReads, subjects: dev, environments: "production" }, deny: "Not for Dev." },
       {
         name: "no-secrets",
@@ -109,12 +115,16 @@ test("under the example's freeze an owned workload goes back with one approval, 
 });
 
 test("Guarantee (emergencies): break-glass for `rollback` reaches a rollback through Argo CD, and no typed `sync`", async () => {
-  const sync = await ask(town, chloe, "sync website because a test");
+  // The same change with the same approvals: the rollback must not be pointed to it.
+  const preview = await tell(town, ana, "rollback marketing/website --dry-run");
+  const revision = revisions.find((one) => preview.includes(`to ${one.slice(0, 7)}`));
+  const sync = await ask(town, chloe, `sync website --to ${revision} for 1h because a test`);
   assert.match(
     await tell(town, ana, `breakglass ${idOf(sync)} because it is down`),
     /does not allow break-glass for this/,
   );
   const card = await ask(town, ana, "rollback marketing/website because it is down");
+  assert.notEqual(idOf(card), idOf(sync));
   assert.match(card.text, /by sync/);
   assert.match(await breakGlass(town, ana, { id: idOf(card), target: "website" }), /starts without/);
   await cardSays(town, card, /is done and verified/);

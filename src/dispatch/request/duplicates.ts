@@ -1,6 +1,6 @@
 // Finds the open request that a new one would duplicate. The new one is then not stored, and its requester is pointed to the first.
 
-import { reaches } from "../../approvals/break-glass.ts";
+import { reachesPlan } from "../../approvals/break-glass.ts";
 import { covers } from "../../approvals/steps.ts";
 import { releaseIn } from "../../core/helm.ts";
 import { fullName } from "../../core/kube.ts";
@@ -53,7 +53,7 @@ function wouldHoldUp(first: Request, next: Request, { policy, question }: Decide
   if (first.requester.agent !== undefined && next.requester.agent === undefined) return true;
   if (first.state === "approved") return first.onHold === true && first.requester.userId !== next.requester.userId;
   if (first.expiresAt <= next.createdAt) return true;
-  const isUrgent = policy.breakGlass !== undefined && reaches(policy.breakGlass, question, "") === null;
+  const isUrgent = policy.breakGlass !== undefined && reachesPlan(policy.breakGlass, next.plan, question) === null;
   if (isUrgent && typedVerb(first) !== typedVerb(next)) return true;
   return isStricter(first, next);
 }
