@@ -46,14 +46,18 @@ export function impliedByPlan(
   return withTypedPlaces(ofCalls, asked, typedPlaces);
 }
 
-/** Each verb is also asked about the objects that were typed and do not change, such as the CronJob of a new Job. */
+/**
+ * Each verb is also asked about the objects that were typed and do not change, such as the CronJob of a new Job.
+ * An implied `delete` is not: the drain of a cordoned node deletes no node.
+ */
 export function withTypedPlaces(
   implied: readonly Implied[],
   { verb, args }: Invocation,
   places: readonly Place[],
 ): readonly Implied[] {
   if (places.length === 0) return implied;
-  const byVerb = new Map([{ verb, args }, ...implied].map((one) => [one.verb, one.args]));
+  const others = implied.filter((one) => one.verb !== "delete");
+  const byVerb = new Map([{ verb, args }, ...others].map((one) => [one.verb, one.args]));
   return [...implied, ...[...byVerb].map(([name, given]) => ({ verb: name, args: given, places }))];
 }
 

@@ -100,6 +100,17 @@ for (const [verb, intent, spec, expected] of [
     );
   });
 
+test("the drain of a cordoned node counts as `delete` of its pods, and not of the node", () => {
+  const [change] = makePlan("one").changes;
+  const changes = [{ ...change, operation: "delete", after: null }];
+  const typedObjects = [{ object: { ...change.object, name: "node-2" }, labels: {}, images: [] }];
+  const implied = impliedByPlan({ changes, typedObjects }, { verb: "drain", args: {}, intent: "cordon" }, () => "");
+  assert.deepEqual(
+    implied.map(({ verb, places }) => `${verb} ${places[0].name}`),
+    [`delete ${change.object.name}`, "drain node-2"],
+  );
+});
+
 test("images are found wherever a resource names them", () => {
   const found = (spec) => imagesIn({ spec });
   assert.deepEqual(
