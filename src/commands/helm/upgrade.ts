@@ -55,12 +55,14 @@ export const helmUpgrade = defineChange({
     // A rule on the argument `set` must hold for --set-string too.
     const decidedAs = {
       verb: "helm upgrade",
-      args: { ...typedArgs(args), set: all.map(({ text }) => text).join(",") },
+      args: { ...typedArgs(args), set: formatTyped(all), setString: formatTyped(setString) },
     };
     return { ...planned, highlights, ...(setString.length === 0 ? {} : { decidedAs }) };
   },
   decide: (planned) => planned,
 });
+
+const formatTyped = (all: readonly Assignment[]): string => all.map(({ text }) => text).join(",");
 
 const formatAssignment = ({ flag, text }: Assignment): string => (flag === "--set" ? text : `${text} (as text)`);
 
