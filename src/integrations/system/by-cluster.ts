@@ -23,7 +23,10 @@ export function portsByCluster(
             values: (query, atMs) => gauge(portIn(null)).values(query, atMs),
             served: (workload, range) => gauge(portIn(workload.cluster)).served(workload, range),
           },
-    signals: signals === undefined ? null : { about: (place) => signals(portIn(place.cluster)).about(place) },
+    signals:
+      signals === undefined
+        ? null
+        : { ...signals(portIn(null)), about: (place) => signals(portIn(place.cluster)).about(place) },
     pages: pages === undefined ? null : { about: (place) => pages(portIn(place.cluster)).about(place) },
   };
 }
