@@ -4,7 +4,7 @@ import type { Config } from "../core/config.ts";
 import { gatesIn } from "../core/ports/pipelines.ts";
 import { takeDelivery } from "../dispatch/deployments/job.ts";
 import type { Dispatch } from "../dispatch/dispatch.ts";
-import { alertSenders } from "../dispatch/incidents/alert-senders.ts";
+import { alertSenders } from "../dispatch/incident-record/alert-senders.ts";
 import { takeAlerts } from "../dispatch/incidents/take-alerts.ts";
 import { alertRoute } from "../server/alert-webhook.ts";
 import { githubRoute } from "../server/github-webhook.ts";

@@ -1,8 +1,10 @@
 // What the bot believes about alerts, with a fake Alertmanager to ask and without any.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hasEnded } from "../../src/dispatch/incident-record/alert-sources.ts";
+import { scopeOf } from "../../src/core/cluster-settings.ts";
+import { hasEnded, listAlerts } from "../../src/dispatch/incident-record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
+import { alertSource } from "../../src/integrations/alertmanager/source.ts";
 import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";
 import { alertOn, incidentTown, lineOf, posted } from "../support/incidents.ts";
 import { serveStandIn } from "../support/stood-in.ts";
@@ -30,6 +32,22 @@ test("Guarantee (incidents): An Alertmanager that has just restarted, or does no
   assert.equal(empty(60_000, [["am", 50_000]]), false);
   assert.equal(empty(350_000, [["am", 50_000]]), true);
   assert.equal(empty(350_000, [["other", 1_000]]), false);
+});
+
+test("a listed alert gets its cluster by the webhook's label and aliases", async () => {
+  const known = ["production", "staging"];
+  const alert = { fingerprint: "f1", labels: { alertname: "Slow", site: "fra" }, annotations: {}, since: 5 };
+  const source = alertSource({ alerts: async () => [alert], startedAt: async () => 1 });
+  const { firing } = await listAlerts({
+    clock: { now: () => 10 },
+    inForce: () => ({ incidents: { alerts: { clusterLabel: "site", clusterAliases: { fra: "staging" } } } }),
+    clusters: { all: () => known.map((name) => ({ name })) },
+    systems: {
+      signals: () => [{ key: "alertmanager", signals: { source } }],
+      instances: () => [{ clusterScope: scopeOf({}, known) }],
+    },
+  });
+  assert.equal(firing.get("f1")?.alert.cluster, "staging");
 });
 
 test("without an Alertmanager to ask", async (t) => {

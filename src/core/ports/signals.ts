@@ -1,5 +1,6 @@
 // What an outside system knows of a place in a cluster: alerts that fire, requests that fail. It helps to tell what is wrong there.
 import type { FiredAlert, SentAlert } from "../alert.ts";
+import type { ClusterScope } from "../cluster-scope.ts";
 import type { Picture } from "../picture.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -38,8 +39,8 @@ export interface Signal {
 
 /** A system that sends alerts to the webhook, and can be asked about them. */
 export interface AlertSource {
-  /** All that fire now, or those of this name, silenced and inhibited ones too. */
-  firing(name?: string): Promise<readonly SentAlert[] | Refusal>;
+  /** All that fire now, or those of this name, silenced and inhibited ones too. `senders` tell their clusters, as at the webhook. */
+  firing(senders: readonly ClusterScope[], name?: string): Promise<readonly SentAlert[] | Refusal>;
   /** When its process started, in ms. It keeps no alert over a restart. */
   startedAt(): Promise<number | Refusal>;
 }

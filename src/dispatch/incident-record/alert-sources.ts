@@ -6,6 +6,7 @@ import type { KnownAlert } from "../../core/ports/incidents.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
+import { alertSenders } from "./alert-senders.ts";
 
 /** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does every minute by default. */
 const warmUpMs = 5 * 60_000;
@@ -28,13 +29,13 @@ export interface Listing {
   readonly isComplete: boolean;
 }
 
-export async function listAlerts(deps: Pick<Deps, "systems" | "clock">): Promise<Listing> {
+export async function listAlerts(deps: Pick<Deps, "systems" | "clock" | "inForce" | "clusters">): Promise<Listing> {
   const askedAt = deps.clock.now();
   const sources = alertSources(deps);
   const answers = await Promise.all(
     sources.map(async (source) => {
       const since = await source.startedAt();
-      const alerts = isRefusal(since) ? since : await source.firing();
+      const alerts = isRefusal(since) ? since : await source.firing(alertSenders(deps));
       // A restart in between would mix the lists of two processes.
       const isGood = !isRefusal(since) && !isRefusal(alerts) && since === (await source.startedAt());
       return isGood ? [{ key: source.key, since, alerts }] : [];
@@ -70,7 +71,8 @@ export async function whyNotFiring(
     return isRecent ? null : "no delivery has confirmed it in the last hour";
   }
   const fingerprints = new Set(known.map(fingerprintOf));
-  const lists = await Promise.all(sources.map((source) => source.firing(name)));
+  // Only fingerprints are compared, so no cluster is read.
+  const lists = await Promise.all(sources.map((source) => source.firing([], name)));
   if (lists.some((list) => !isRefusal(list) && list.some((one) => fingerprints.has(fingerprintOf(one))))) return null;
   return lists.some(isRefusal)
     ? "Alertmanager can't be asked whether it still fires"

@@ -2,17 +2,18 @@
 import { firedAlert } from "../../core/alert.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { mapInSlices } from "../../core/turns.ts";
 import type { Alertmanager } from "./system.ts";
 
-export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt" | "view">): AlertSource => ({
+export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt">): AlertSource => ({
   startedAt: () => port.startedAt(),
-  async firing(name) {
+  async firing(senders, name) {
     const found = await port.alerts(name === undefined ? [] : [{ name: "alertname", how: "=", value: name }]);
     if (isRefusal(found)) return found;
-    return found.map((one) => ({
+    return mapInSlices(found, (one) => ({
       key: `${one.fingerprint}@${one.since}`,
       isFiring: true,
-      alert: firedAlert(one, [port.view.scope]),
+      alert: firedAlert(one, senders),
     }));
   },
 });

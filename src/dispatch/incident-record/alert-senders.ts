@@ -1,4 +1,4 @@
-// The cluster labels and aliases by which the webhook reads alerts.
+// The cluster labels and aliases by which alerts are read, from the webhook and from Alertmanager's list alike.
 import type { ClusterScope } from "../../core/cluster-scope.ts";
 import { webhookSenders } from "../../core/cluster-settings.ts";
 import type { Deps } from "../deps.ts";
