@@ -100,13 +100,15 @@ export const maskStart = /^(?:\*\*\*|\\?\[redacted|\((?:absent|hidden|removed)[)
 const wholeMask = /^(?:\*+(?: \([0-9a-f]{12}\))?|\[redacted(?:: [\w ]+)?\]|\((?:absent|hidden|removed)[\w ,]*\))$/;
 const switchWord = /^(?:|true|false|yes|no|on|off|null|none|nil|<nil>|undefined|~|[|>][+-]?|\{\}|\[\])$/i;
 const placeholder = /^(?:\$[A-Z_][A-Z0-9_]*$|\$\d$|\$\{(?:env:|file:)?[\w./-]+\}$|\$\([\w<]|\$?\{\{)/;
+/** A parameter of SQL, or where AWS keeps the secret. */
+const pointer = /^(?:(?:\?|%s)[);]*|arn:aws[a-z-]*:(?:secretsmanager|ssm|kms):[a-z\d-]+:\d{12}:[\w/:+=.@!-]+)$/;
 /** Base64 may begin with a slash too, but hardly with a lower-case word after it. */
 const path = /^(?:file:\/\/|[.~]{0,2})\/[a-z][a-z0-9._-]{2,}\/[\w./@-]*$/;
 
 /** A boolean, a path, a variable or template that stands for the value, or a mask. */
 export function isHarmless(value: string): boolean {
   if (value.length > 300) return false;
-  return switchWord.test(value) || placeholder.test(value) || path.test(value) || wholeMask.test(value);
+  return [switchWord, placeholder, pointer, path, wholeMask].some((pattern) => pattern.test(value));
 }
 
 /** Whether it reads as a name or a word that a person chose: `db-login-v2`, `DB_PASSWORD`, `Expired`. */

@@ -115,6 +115,8 @@ test("sentences about secrets stay as they are", () => {
     "pods are identified by their labels",
     "Usage: login --token TOKEN",
     "data.password: (absent) → *** (4f1c09ab27de)",
+    "DELETE FROM sessions WHERE (token=? OR refresh_token=%s)",
+    '{"secret_id":"arn:aws:secretsmanager:eu-west-1:123456789012:secret:prod/db-a1B2c3"}',
     "cache key=user:1234 pageToken=Zm9v1234 max_tokens=4096",
     "oci://registry.example:5000/chart@sha256:abc ssh://git@host/repo",
   ])
