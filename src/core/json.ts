@@ -47,3 +47,11 @@ export function mapAt(value: Json | undefined, ...path: readonly (string | numbe
   const found = at(value, ...path);
   return isJsonObject(found) ? found : {};
 }
+
+/** The very same map where no value changes: copying a large one costs more than walking it. */
+export function mapValues(map: JsonObject, change: (value: Json, key: string) => Json): JsonObject {
+  const keys = Object.keys(map);
+  const values = keys.map((key) => (map[key] === undefined ? undefined : change(map[key], key)));
+  if (keys.every((key, index) => values[index] === map[key])) return map;
+  return Object.fromEntries(keys.map((key, index) => [key, values[index]])) as JsonObject;
+}

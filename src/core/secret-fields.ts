@@ -1,5 +1,5 @@
 // Masks the secrets in an object of any kind: values under secret names, values after secret flags, and secrets inside texts.
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "./json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapValues, textAt } from "./json.ts";
 import {
   isAboutSecret,
   isHarmless,
@@ -50,13 +50,12 @@ function inMap(map: JsonObject, { name, within: above, mask }: Place): JsonObjec
     : above === "secrets" || isSecretMapName(name)
       ? "secrets"
       : "plain";
-  const entries = Object.entries(map).map(([key, item]): [string, Json] => {
+  return mapValues(map, (item, key) => {
     const place: Place = { name: nameOf(key, map), within: namesEntry(key, map, name) ? "reference" : within, mask };
     // A container's program is in `command`, and its options may be in `args`.
-    if (key === "args" && Array.isArray(item)) return [key, inList(listAt(item), place, listAt(map, "command"))];
-    return [key, inAny(item, place)];
+    if (key === "args" && Array.isArray(item)) return inList(listAt(item), place, listAt(map, "command"));
+    return inAny(item, place);
   });
-  return Object.fromEntries(entries);
 }
 
 /** Variables, headers, Helm parameters and JSON patches keep the name beside the value. */

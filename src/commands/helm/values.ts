@@ -5,7 +5,7 @@ import { onOff, optionalWordOf } from "../../core/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { ownTurn } from "../../core/turns.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
-import { yamlText } from "../../kubernetes/yaml-text.ts";
+import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./parts/reading.ts";
 import { readRevision, releaseParams, revisionOf } from "./parts/release.ts";
 
@@ -30,11 +30,11 @@ export const helmValues = defineRead({
     const content = await found.helm.content(head);
     if (isRefusal(content)) return content;
     const merged = args.all ? mergedValues(content.defaults, content.values) : content.values;
-    // Each of these steps walks all values.
-    await ownTurn();
-    const values = found.helm.showValues(merged);
+    const values = await found.helm.showValues(merged);
+    // The answer walks all values again.
     await ownTurn();
     return { title: `Values of ${found.title}, revision ${head.revision}`, values };
   },
-  answer: ({ title, values }, { release }) => textMessage(title, `${release}-values.yaml`, yamlText(values)),
+  // `showValues` has masked them.
+  answer: ({ title, values }, { release }) => textMessage(title, `${release}-values.yaml`, exactYaml(values)),
 });

@@ -63,7 +63,7 @@ export interface Helm {
   content(head: RevisionHead): Promise<ReleaseContent | Refusal>;
   /** Both hide the secrets of every revision that was read until now. */
   show(object: KubeObject): KubeObject;
-  showValues(values: JsonObject): JsonObject;
+  showValues(values: JsonObject): Promise<JsonObject>;
   whyNoProgram(): Refusal | null;
   /**
    * The stored chart with these values changed. Writes nothing. Refuses if the unchanged values do not give the stored manifest,

@@ -11,6 +11,7 @@ import { type JsonObject, mapAt } from "../../../core/json.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets.ts";
+import { ownTurn } from "../../../core/turns.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
@@ -48,7 +49,13 @@ export function openHelm(parts: HelmParts): Helm {
       return isRefusal(release) ? release : contentOf(release, parts);
     },
     show: (object) => known.hide(redactObject(object, key)),
-    showValues: (values) => known.hide(tagFields(values, key, "")),
+    async showValues(values) {
+      // Each of these steps walks all values.
+      await ownTurn();
+      const tagged = tagFields(values, key, "");
+      await ownTurn();
+      return known.hide(tagged);
+    },
     whyNoProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
     render: (head, values) => render(parts, head, values),
     run: (change, how) => run(parts, change, how),
