@@ -5,7 +5,7 @@ import type { BreakGlass } from "../core/break-glass.ts";
 import { durationText } from "../core/params.ts";
 import { assurances, type Person } from "../core/person.ts";
 import { objectChanges, type Plan, procedureIn, settingChanges } from "../core/plan.ts";
-import type { Match, Question } from "../core/policy.ts";
+import type { Match, Place, Question } from "../core/policy.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Request } from "../core/request.ts";
 import { statementIn } from "../core/statement.ts";
@@ -47,17 +47,24 @@ export function reachesPlan(rule: BreakGlass, plan: Plan, question: Question): R
 function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question): Question {
   if (plan.typedAs === undefined || reachesAll(match, question)) return question;
   const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [placeOf(object)] : []));
-  const changed = question.places.filter(
-    (place) =>
-      !apps.some(
-        ({ kind, namespace, name }) => place.kind === kind && place.namespace === namespace && place.name === name,
-      ),
-  );
+  const changed = question.places.filter((place) => !apps.some((app) => isSameObject(app, place)));
   const { clusters, environments, namespaces } = match;
   const scope: Match = { ...anything, clusters, environments, namespaces };
   const { verb, args, places } = plan.typedAs;
-  return reachesAll(scope, { ...question, places: changed }) ? { ...question, verb, args, places } : question;
+  // Other workloads of the same owner go back too, so the rule must reach their rollback as well.
+  const others = changed.filter((one) => isWorkload(one) && !places.some((typed) => isSameObject(typed, one)));
+  const asRollback = { ...question, verb, args, places: [...places, ...others] };
+  return reachesAll(scope, { ...question, places: changed }) ? asRollback : question;
 }
+
+type Named = Pick<Place, "kind" | "namespace" | "name">;
+
+const isSameObject = (a: Named, b: Named): boolean =>
+  a.kind === b.kind && a.namespace === b.namespace && a.name === b.name;
+
+/** What an app's list leaves open may be one too. */
+const isWorkload = ({ kind }: Place): boolean =>
+  kind === "" || kind.endsWith(".apps") || kind === "rollout.argoproj.io";
 
 const anything: Match = {
   verbs: [],

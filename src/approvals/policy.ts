@@ -57,7 +57,11 @@ function decideWithSteps(policy: Policy, question: Question): Decision {
   if (question.steps === undefined) return decideOne(policy, question);
   const unfrozen = { ...policy, freezes: [] };
   return stepsAsked(question).reduce(
-    (whole, step) => withStep(whole, decideOne(step.at === undefined ? policy : unfrozen, step), step.step),
+    (whole, step) => {
+      const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
+      const isSamePlan = step.step === step.verb && step.typed === question.typed && step.typed !== undefined;
+      return isSamePlan ? withPart(whole, decision, countsAs(question, step)) : withStep(whole, decision, step.step);
+    },
     decideOne(policy, question),
   );
 }
@@ -82,9 +86,13 @@ function decideWithImplied(policy: Policy, question: Question): Decision {
   const whole = decideByRules(policy, withIntent(policy, question));
   return impliedBy(policy, question).reduce((sum, part) => {
     if (sum.kind === "deny" || !isRestricted(policy, part)) return sum;
-    const prefix = part.verb === question.verb ? "" : `“${question.verb}” counts as “${part.verb}” here. `;
+    const prefix = countsAs(question, part);
     return withPart(sum, decideByRules(policy, part, question), prefix);
   }, whole);
+}
+
+function countsAs({ verb }: Question, part: Question): string {
+  return part.verb === verb ? "" : `“${verb}” counts as “${part.verb}” here. `;
 }
 
 function isRestricted(policy: Policy, part: Question): boolean {

@@ -95,7 +95,7 @@ const nobody = {
 };
 
 /** The ports that stand ready here; a verb that needs another is about the running bot itself. */
-const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests"]);
+const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests", "pastChanges"]);
 
 const isPlannedHere = ({ kind, needs }: AnyAction): boolean =>
   kind === "change" && needs.every((name) => portsHere.has(name));

@@ -11,7 +11,7 @@ export interface Taken {
   readonly rest: readonly string[];
 }
 
-/** `--name VALUE` or `--name=VALUE`, taken out. Throws a usage error when the value is missing, or there are two. */
+/** `--name VALUE` or `--name=VALUE`, taken out. Throws a usage error when the value is missing, or there are two files. */
 export function takeOption(argv: readonly string[], ...names: readonly string[]): Taken {
   const rest: string[] = [];
   const values: string[] = [];

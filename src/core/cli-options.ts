@@ -1,4 +1,4 @@
-// Parses command-line options as node:util does, but never drops the value of a repeated option.
+// Parses command-line options as node:util does, but merges repeated lists and refuses a second manifest.
 import { type ParseArgsConfig, parseArgs } from "node:util";
 
 /** Their values are lists with commas between, so repeating one adds to the list. */
@@ -9,7 +9,8 @@ export function mergeOptionValues(option: string, values: readonly string[]): st
   const distinct = [...new Set(values)];
   if (distinct.length <= 1) return distinct[0];
   if (listOptions.includes(option)) return distinct.join(",");
-  // The values are not repeated: one may be an address with a password.
+  // Scripts override an earlier option by repeating it. Only kubectl reads several files, so that one would be misread.
+  if (option !== "--file") return values.at(-1);
   const error = new Error(`${option} is given more than once, and takes only one value. Keep one.`);
   throw Object.assign(error, { code: "ERR_PARSE_ARGS_REPEATED_OPTION" });
 }

@@ -124,6 +124,7 @@ function isSecret(text: string, found: Assignment, { value, kind }: { value: Ext
   const { name, form, index } = found;
   const written = text.slice(value.start, value.end);
   if (isHarmless(written) || maskStart.test(written)) return false;
+  if (kind === "config" && substitution.test(written.slice(0, 1_000))) return false;
   if (form === "flag" && (/^(?:--|-\w?$|[|&;<>\\]+$)/.test(written) || name.toUpperCase().endsWith(`-${written}`)))
     return false;
   if (form === "space") {
@@ -135,8 +136,14 @@ function isSecret(text: string, found: Assignment, { value, kind }: { value: Ext
   if (form === "equals" && certaintyOf(name) !== "when-random") return true;
   if (certaintyOf(name) === "always" || (form === "flag" && certaintyOf(name) === "when-assigned"))
     return !isSentence(text, value);
-  return !isPlainName(written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "");
+  const word = written.split(" ", 1)[0]?.replace(/[,!?)}\]]$/, "") ?? "";
+  return !isPlainName(word) && !camelCase.test(word);
 }
+
+/** A vendor or an error: `GitHub`, `NotFound`. */
+const camelCase = /^(?:[A-Z][a-z]{1,12}){2,3}$/;
+/** A shell runs it, so a mask would hide code from approvers. */
+const substitution = /(?:\$\(|`)[\w./-]{1,80}[ |]/;
 
 /** `bad password: connection refused` goes on in words. */
 function isSentence(text: string, { start, isQuoted }: Extent): boolean {

@@ -30,7 +30,7 @@ const aboutWord = new RegExp(
     "name|username|namespace|workspace|ref|from|selector|file|filename|path|dir|directory|location|env|var|stdin",
     "url|uri|endpoint|host|port|server|domain|region|issuer|audience|scope|realm|role|account|signin",
     "kind|type|mode|method|mechanism|class|provider|store|backend|source|strategy|policy|format|encoding|algorithm",
-    "enabled|required|version|description|property|operator|effect|image|repository|tag",
+    "acl|enabled|required|version|description|property|operator|effect|image|repository|tag",
     "ttl|timeout|interval|expiry|expiration|lifetime|duration|second|minute|hour|day|length|size|count|limit",
   ].join("|")})s?_$`,
 );

@@ -178,3 +178,21 @@ test("break-glass reaches a rollback through its owner only if all that the owne
   };
   assert.deepEqual([mayFor("shop"), mayFor("shop", "payments")], [true, false]);
 });
+
+test("break-glass for one workload does not reach the owner's other workloads", () => {
+  const rule = {
+    groups: ["platform"],
+    assurance: "none",
+    exceptRisks: [],
+    match: makeMatch({ verbs: ["rollback"], names: ["checkout"] }),
+  };
+  const request = {
+    requester: {},
+    plan: { ...makePlan("one"), typedAs: { verb: "rollback", args: {}, places: [makePlace()] } },
+  };
+  const mayWith = (other) => {
+    const question = makeQuestion({ verb: "helm rollback", places: [makePlace(), makePlace(other)] });
+    return mayBreak(rule, { request, by: makePerson("ana", ["platform"]), question }) === null;
+  };
+  assert.deepEqual([mayWith({ kind: "service", name: "web" }), mayWith({ name: "payments" })], [true, false]);
+});

@@ -55,8 +55,14 @@ function depsOf({ incident: more, rules = [usual, p0] }: Scene): Deps {
         [ana, ben, dev, twin].find(({ name }) => name === id) ?? refuse("not-a-member", "Gone.", ""),
     },
     store: {
-      incidents: { get: async () => incident, list: async () => (incident.state === "open" ? [incident] : []) },
+      incidents: {
+        get: async () => incident,
+        list: async () => (incident.state === "open" ? [incident] : []),
+        alertsOf: async () =>
+          ["Down", "Slow"].map((name) => ({ key: `${name}@1`, name, isFiring: true, heardAt: start })),
+      },
     },
+    systems: { signals: () => [] },
   } as unknown as Deps;
 }
 

@@ -14,7 +14,7 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   "one string of a text that the reader has taken": { "src/statements/strict-json.ts": 1 },
   "in a worker with its own limits": { "src/integrations/yaml/split.ts": 1 },
   "written by the same code a moment before": {
-    "src/changes/procedure.ts": 1,
+    "src/changes/procedure.ts": 2,
     "src/commands/runbooks/parts/step-verbs.ts": 1,
     "src/commands/statement.ts": 1,
     "src/config/sections/runbooks/runbooks.ts": 1,

@@ -59,7 +59,7 @@ cases:
 
 test("the shipped example's policy says what its cases expect", async () => {
   const ran = await runCli(["policy", "test", "countersign.example.test.yaml"]);
-  assert.deepEqual(ran, { code: 0, out: "All 23 cases are as expected.\n", err: "" });
+  assert.deepEqual(ran, { code: 0, out: "All 28 cases are as expected.\n", err: "" });
 });
 
 test("policy why takes a verb of two words as can-i does, with its arguments, and says what decides", async (t) => {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
-import { describe as describeVerb } from "../../src/commands/cluster/describe.ts";
 import { status } from "../../src/commands/cluster/status.ts";
 import { help } from "../../src/commands/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
@@ -135,30 +134,22 @@ for (const [text, says, never] of reads) {
   });
 }
 
-test("an object is described without its managers, its last-applied text, and the values of secret-looking variables", () => {
-  const found = live(
-    "Deployment",
-    {},
-    {
-      managedFields: [{ manager: "kubectl" }],
-      annotations: { "kubectl.kubernetes.io/last-applied-configuration": "hunter2-old", team: "shop" },
-    },
-  );
-  const container = {
-    name: "app",
-    env: [
-      { name: "DB_PASSWORD", value: "hunter2" },
-      { name: "LEVEL", value: "info" },
-    ],
-  };
-  const object = { ...found.object, spec: { template: { spec: { containers: [container] } } } };
-  const facts = { live: { ...found, object }, events: { lines: [], remaining: 0 }, page: null };
-  const shown = (key: number) =>
-    said(describeVerb.answer({ ...facts, tagKey: Buffer.alloc(32, key) }, { target: found.ref, yaml: false }, asking));
-  assert.doesNotMatch(shown(1), /hunter2|managedFields|last-applied/);
-  assert.match(shown(1), /DB_PASSWORD\n\s+value: "\*\*\* \([0-9a-f]{12}\)"/);
-  assert.match(shown(1), /value: info/);
-  assert.notEqual(shown(1), shown(2), "a tag is of one answer only, so that it tells nothing");
+test("an object is described without its managers, its last-applied text, and the values of secret-looking variables", async () => {
+  const env = [
+    { name: "DB_PASSWORD", value: "hunter2" },
+    { name: "LEVEL", value: "info" },
+  ];
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": "hunter2-old", team: "shop" };
+  const metadata = { name: "described", namespace: "shop", annotations };
+  const spec = { containers: [{ name: "app", image: "app:1", env }] };
+  bench.sample.objects.put({ apiVersion: "v1", kind: "Pod", metadata, spec }, "kubectl");
+  const shown = await bench.read("describe shop/pod/described --yaml");
+  assert.doesNotMatch(shown, /hunter2|managedFields|last-applied/);
+  assert.match(shown, /DB_PASSWORD\n\s+value: "\*\*\* \([0-9a-f]{12}\)"/);
+  assert.match(shown, /value: info/);
+  const tagIn = (text: string) => /\*\*\* \(\w+\)/.exec(text)?.[0];
+  const again = await bench.read("describe shop/pod/described --yaml");
+  assert.notEqual(tagIn(shown), tagIn(again), "a tag is of one answer only, so that it tells nothing");
 });
 
 test("a diff shows the fields, and says when nothing would change", async () => {

@@ -1,9 +1,11 @@
 // What `traffic` shows, what `switch` and `canary` refuse, and how their results are judged.
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { galleryRoute, galleryService, meshDefinitions, storefront } from "../../demo/cluster/seed/storefront.ts";
 import { systemClock } from "../../src/clock.ts";
 import { mutualTls } from "../../src/commands/traffic/parts/mutual-tls.ts";
+import { emptyView } from "../../src/core/cluster-scope.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { verdictOf } from "../../src/dispatch/canary/verdict.ts";
 import { followEndpoints } from "../../src/dispatch/execute/follow-endpoints.ts";
@@ -125,10 +127,13 @@ test("requests are counted for one workload since the step began, and a partial 
       return { warnings, series: values.map((value) => ({ samples: [[0, value]] })) };
     };
     const workload = { kind: { kind: "Deployment" }, namespace: "a", name: "web-v2" };
-    return gauge({ at, names: async () => ["istio_requests_total"] } as never).served(workload as never, {
-      fromMs: 0,
-      untilMs: 40_500,
-    });
+    return gauge({ at, view: emptyView, names: async () => ["istio_requests_total"] } as never).served(
+      workload as never,
+      {
+        fromMs: 0,
+        untilMs: 40_500,
+      },
+    );
   };
   assert.deepEqual(await served([0.5]), { count: 20, errors: 0.5 });
   assert.deepEqual([await served([]), await served([Number.NaN]), await served([0], ["partial"])], [null, null, null]);
@@ -140,7 +145,7 @@ test("metrics that stopped in the middle of a step are no data", async () => {
     series: query.includes("[600s]") ? [{ samples: [[0, 0.5]] }] : [],
   });
   const workload = { kind: { kind: "Deployment" }, namespace: "a", name: "web-v2" };
-  const stopped = gauge({ at, names: async () => ["http_requests_total"] } as never);
+  const stopped = gauge({ at, view: emptyView, names: async () => ["http_requests_total"] } as never);
   assert.equal(await stopped.served(workload as never, { fromMs: 0, untilMs: 600_000 }), null);
 });
 

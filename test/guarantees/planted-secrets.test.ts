@@ -168,11 +168,11 @@ function toolArguments(command: string): JsonObject {
 
 /** By Slack, and then by MCP where agents have a tool for it. Gives the answer in Slack. */
 async function run({ name, kind }: AnyAction, command: string): Promise<string> {
-  const answer = await type(name === "logout" ? chloe : kind === "change" ? finn : ana, command);
   if (agentReads.some((one) => one === name)) await ask(name, toolArguments(command));
   const proposal = { command: command.replace(/ because .*| --dry-run/, ""), reason: "to see" };
+  // The agent asks first: after a person, it would only be pointed to that request.
   if (kind === "change") await ask("propose_change", name === "apply" ? { ...proposal, manifest } : proposal);
-  return answer;
+  return type(name === "logout" ? chloe : kind === "change" ? finn : ana, command);
 }
 
 function leaks(places: readonly (readonly [string, string])[]): readonly string[] {

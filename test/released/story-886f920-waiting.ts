@@ -49,7 +49,7 @@ async function statementOf(demo: KeptDemo, id: string): Promise<string> {
 export async function finishHelmRollback(demo: KeptDemo): Promise<void> {
   await finish(demo, "r-nsvfmj6");
   assert.equal(imageOf(deployment(demo, "web", "blog")), "registry.example/blog:v1");
-  assert.match(await tell(demo, ana, "helm history blog -n web"), /3\s+deployed.*2\s+superseded/s);
+  assert.match(await tell(demo, ana, "helm history blog -n web"), /3\s+deployed.*2 \(bad\)\s+superseded/s);
 }
 
 export const finishes: Story = (opened) => {

@@ -17,19 +17,19 @@ import { singularOf } from "../../src/core/kube.ts";
 import { makeMatch, makePlace, makeRule } from "../approvals/make.ts";
 import { releaseIn, releases } from "../released/releases.ts";
 import { approve, cardOf, cardSays, requestIn, tell, tellOnce } from "../support/talk.ts";
-import { ana, ben, chloe, dev, finn } from "../support/town.ts";
+import { ana, ben, chloe, eve, finn } from "../support/town.ts";
 import { waysIn } from "../support/ways-in.ts";
 import { sharedWholeDemo } from "../support/whole-demo.ts";
 import { written } from "../support/written.ts";
 
 const changing = [...verbs.values()].filter(({ kind }) => kind === "change");
 
-const grantToDev = `grant @${dev} read-logs on data for 10m`;
+const grantToEve = `grant @${eve} read-logs on data for 10m`;
 /** Where no example fits the demo, or a kind of target takes another path. */
 const moreCommands = {
   delete: ["delete shop/deployment/recommendations"],
   "set image": ["set image shop/search *=registry.example/search:2"],
-  grant: [grantToDev],
+  grant: [grantToEve],
   extend: ["extend r-4k7m2qx for 5m"],
   "spark rerun": ["spark rerun daily-revenue --image registry.example/spark:latest"],
   "resource edit": ["resource edit nightly-orders table=shop.other"],
@@ -50,7 +50,7 @@ const setups = {
   unsuspend: "suspend website for 1h",
   "spark resume": "spark suspend daily-revenue",
   unquarantine: "quarantine orders",
-  extend: grantToDev,
+  extend: grantToEve,
   reschedule: 'schedule "scale search 5" daily at 01:30',
   unfreeze: "freeze production/web for 2h",
   "window close": "window open production/shop for 2h",
@@ -241,7 +241,8 @@ function matchesFor({ verb, command, calls, target }) {
     ...changed.filter((one) => one.isDeletion).map(({ name }) => ({ verbs: ["delete"], names: [name] })),
     ...(command.includes("--image") ? [{ verbs: ["set image"], args: { images: ["*:latest"] } }] : []),
     ...places,
-    ...(changed.length === 0 ? [] : places.map((place) => ({ ...place, verbs: basicVerbs }))),
+    // The steps of `rotate` change other objects than its Secret.
+    ...(changed.length === 0 || verb.name === "rotate" ? [] : places.map((place) => ({ ...place, verbs: basicVerbs }))),
   ].filter((match, index, list) => list.findIndex((one) => JSON.stringify(one) === JSON.stringify(match)) === index);
 }
 
@@ -265,7 +266,7 @@ test("Guarantee (policy): a rule by verb, name, label, kind or namespace holds f
         window: { kind: "between", from: 0, until: 9e12 },
         reason: "",
       };
-      const mayFreeze = one.way !== "schedules" && one.verb.name !== "schedule" && one.calls.length > 0;
+      const mayFreeze = one.calls.length > 0 && !one.question.steps?.some(({ at }) => at !== undefined);
       const holds =
         decidePolicy(denying(match), one.question).rule === "it" &&
         approvals.rules?.includes("it") &&
@@ -314,14 +315,18 @@ test("`policy why` and `policy test` refuse what the command is refused, without
       if ((places.length === 0 && verb.system === undefined) || verb.name === "rotate") return [];
       const given = { verb: verb.name, args: question.args, places, risks: [], dryRun: false, now: question.now };
       const supposed = questionFor(loaded, { ...given, who: { groups: ["engineers"], assurance: "linked" } });
+      // Only a plan tells which further verbs it needs, and what an app deploys.
+      const declared = question.steps?.filter((step) => verb.alsoDecidedAs?.includes(step.verb)) ?? [];
+      const known = { ...question, steps: declared };
+      const isUnlabelled = question.places.some(({ labelsKnown, system }) => labelsKnown === false && !system);
       const byVerb = changing.map(({ name }) => ({ verbs: [name] }));
       const byPlace = places.flatMap(({ kind, name }) => [
         { kinds: [kind] },
         { names: [name] },
         { labels: { guarded: "yes" } },
       ]);
-      return [...byVerb, ...byPlace].flatMap((match) => {
-        const [real, guess] = [question, supposed].map((one) => decidePolicy(denying(match), one).kind);
+      return [...byVerb, ...byPlace.filter((match) => !(match.labels && isUnlabelled))].flatMap((match) => {
+        const [real, guess] = [known, supposed].map((one) => decidePolicy(denying(match), one).kind);
         return real === guess
           ? []
           : [`${command}: ${JSON.stringify(match)} gives ${real}, and ${guess} without a plan`];

@@ -134,6 +134,9 @@ export async function slackBench(
   };
 }
 
+/** A test that wants plots switches it on for its time. */
+export const drawing = { works: false };
+
 export function settingsFor(slack: LocalSlack, mode: "socket" | "http") {
   return {
     botToken: slack.botToken,
@@ -143,7 +146,7 @@ export function settingsFor(slack: LocalSlack, mode: "socket" | "http") {
     host: "127.0.0.1",
     command: "/ops",
     maxFileBytes: 200_000,
-    draw: async () => Promise.reject(new Error("nothing is drawn here")),
+    draw: async () => (drawing.works ? Buffer.from("a picture") : Promise.reject(new Error("nothing is drawn here"))),
   };
 }
 

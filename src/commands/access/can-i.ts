@@ -78,7 +78,11 @@ export const canI = defineRead({
       { kind: "code", text: lines.join("\n") },
       {
         kind: "small",
-        text: ["The exact change can need more approvals. To see them, add --dry-run to the command itself."],
+        text: [
+          lines.some((line) => line.includes("cannot be decided"))
+            ? "A rule looks at arguments that this question lacks, so the command itself may pass. Add --dry-run to it."
+            : "The exact change can need more approvals, or be refused. To see that, add --dry-run to the command itself.",
+        ],
       },
     ];
     return message(`can-i ${verb}`, parts);

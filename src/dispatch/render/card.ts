@@ -8,6 +8,7 @@ import {
   lookingParts,
   noticeOf,
   plannedStartText,
+  riskParts,
   saidText,
   sentence,
   stateIcons,
@@ -239,6 +240,8 @@ export function askedMessage({ request, standing, approvalsChannel, halted }: As
   }
   const missing = standing === null || standing.missing === "" ? "approvals" : standing.missing;
   return message(`${request.id} waits for ${missing}`, [
+    // The requester may not mean it, and may never open the card.
+    ...riskParts(request.plan.risks.filter(({ kind }) => kind === "bad-revision")),
     {
       kind: "text",
       icon: "wait",

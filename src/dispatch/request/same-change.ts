@@ -38,6 +38,7 @@ export function reachesGoalOf(done: Request, request: Request): boolean {
   const [left, wanted] = [releaseIn(done.plan.changes), releaseIn(request.plan.changes)];
   if (wanted !== undefined) return left?.action !== "test" && left?.fingerprint === wanted.fingerprint;
   const made = objectChanges(done.plan.changes);
+  if (request.plan.changes.length === 0) return false;
   return request.plan.changes.every((change) => {
     if (change.kind !== "object") return false;
     const same = made.find(({ object }) => fullName(object) === fullName(change.object));

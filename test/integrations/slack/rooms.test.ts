@@ -1,10 +1,11 @@
 // Commands, shortcuts and events in an incident's channel, from the local Slack to the surface and back.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { message } from "../../../src/core/message.ts";
 import type { ChatEvent } from "../../../src/core/ports/rooms.ts";
 import type { Reply, Surface } from "../../../src/core/ports/surface.ts";
-import { ANA, BEN, fakeSurface, slackBench } from "../../support/slack-bench.ts";
+import { ANA, BEN, drawing, fakeSurface, slackBench } from "../../support/slack-bench.ts";
 
 const room = "C0PAYMENT";
 const picture = {
@@ -73,6 +74,7 @@ test("outside of threads !word is a command only in an incident's channel", asyn
 
 test("public answers to a message, a slash command and a button are in the channel with their plots", async (t) => {
   const answer = async () => plot;
+  t.mock.property(drawing, "works", true);
   const { slack, ana } = await bench(t, { ready: answer, command: answer, press: answer });
   const posts = () => slack.messages(room).filter(({ user }) => user === slack.botUser);
   const posted = (index: number) => slack.waitUntil(() => posts()[index], "a post");
