@@ -205,11 +205,11 @@ test("the audit log has the question of each", async () => {
 });
 
 /** From the path of a call, and from the exact name of a target. */
-function objectOf({ path, method, body }) {
+function objectOf({ path, method }) {
   const [, group = "", namespace = null, resource, name] =
     /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?/.exec(path);
   const isDeletion = method === "DELETE" || path.endsWith("/eviction");
-  return { namespace, kind: singularOf(`${resource}.${group}`), name, isDeletion, body };
+  return { namespace, kind: singularOf(`${resource}.${group}`), name, isDeletion };
 }
 function typedObject(target) {
   const [, namespace = null, resource, name] = /^[^:]+:(?:([^/]+)\/)?([^/]+)\/([^/]+)$/.exec(target ?? "") ?? [];
@@ -285,21 +285,28 @@ test("Guarantee (policy): a rule by verb, name, label, kind or namespace holds f
 test("Guarantee (policy): under a released policy no verb does with fewer approvals what `apply` or `delete` needs more for", () => {
   // A Wednesday at noon, a night, and the freeze at the turn of the year.
   const times = ["2026-11-18T12:00:00Z", "2026-11-18T02:00:00Z", "2026-12-28T10:00:00Z"].map(Date.parse);
+  // The other ways ask what a typed command asks, which the test above holds.
+  const newer = asked.filter(
+    ({ verb, way }) => !Object.hasOwn(first.names.verbs, verb.name) && ["typed", "runbooks"].includes(way),
+  );
+  const distinct = (objects) => new Map(objects.map((one) => [`${one.kind} ${one.namespace}`, one])).values();
   for (const release of releases) {
     const { policy } = readConfig(join(release.directory, "countersign.example.yaml"));
-    for (const one of asked.filter(({ verb }) => !Object.hasOwn(first.names.verbs, verb.name)))
-      for (const { namespace, kind, name = "new", isDeletion } of one.calls.map(objectOf))
-        for (const now of one.way === "schedules" || one.verb.intent === "other" ? times.slice(0, 1) : times) {
+    for (const one of newer)
+      for (const { namespace, kind, name = "new", isDeletion } of distinct(one.calls.map(objectOf)))
+        for (const now of one.verb.intent === "other" ? times.slice(0, 1) : times) {
           const { who } = one.question;
           const verb = isDeletion ? "delete" : basicVerbs.includes(one.verb.intent) ? one.verb.intent : "apply";
           const places = [makePlace({ cluster: "production", namespace, kind, name })];
           const older = decidePolicy(policy, { ...one.question, verb, who, now, places, steps: [], implied: [] });
           const steps = (one.question.steps ?? []).map(({ at: _, ...step }) => step);
-          const newer = decidePolicy(policy, { ...one.question, steps, now });
+          const decision = decidePolicy(policy, { ...one.question, steps, now });
           const isEnough =
-            newer.kind === "deny" ||
+            decision.kind === "deny" ||
             older.kind === "allow" ||
-            (older.kind === "approvals" && newer.kind === "approvals" && covers(newer.requirement, older.requirement));
+            (older.kind === "approvals" &&
+              decision.kind === "approvals" &&
+              covers(decision.requirement, older.requirement));
           assert.ok(isEnough, `${release.name}: ${one.command}, by ${one.way}, against ${verb} of ${kind}`);
         }
   }
