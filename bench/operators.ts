@@ -1,7 +1,9 @@
 // `get resource` with 1,000 resources of 50 operators against the bare NATS queries, and against a tenth of them.
+
 import { existsSync } from "node:fs";
 import { connect } from "@nats-io/transport-node";
 import type { Asking } from "../src/core/action.ts";
+import { emptyScope } from "../src/core/cluster-scope.ts";
 import { noSystems } from "../src/core/ports/systems.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
@@ -57,7 +59,7 @@ async function stage(count: number, ending: Ending) {
   const broker = openNats({ url, privateAddresses: true });
   const connection = await connect({ servers: url, noAsyncTraces: true });
   ending.push(operators.stop, broker.close, () => connection.close());
-  const instance = { name: "operators", key: "operators", title: "Operators", clusters: [] };
+  const instance = { name: "operators", key: "operators", title: "Operators", clusters: [], clusterScope: emptyScope };
   const systems = { ...noSystems, instances: () => [{ ...instance, port: { broker, title: "Operators" } }] };
   const [args, asking] = [{ workspace: "public" }, {} as Asking];
   /** From the registry to the finished table. */

@@ -25,7 +25,7 @@ await servePart(async () => {
     facts: {},
     answers: {
       async apps() {
-        const facts = await apps.observe({ clusters }, args, asking);
+        const facts = await apps.observe({ clusters, clock: systemClock }, args, asking);
         return JSON.stringify(isRefusal(facts) ? facts : apps.answer(facts, args, asking));
       },
     },
