@@ -42,7 +42,7 @@ const typed = {
 } as const;
 
 test("the demo's page of docs tells a newcomer to type exactly what is played here", () => {
-  const page = readFileSync(join(repository, "demo/README.md"), "utf8");
+  const page = readFileSync(new URL("../../demo/README.md", import.meta.url), "utf8");
   for (const text of Object.values(typed)) assert.ok(page.includes(`\`${text}\``), text);
   const greeted = signInGreeting.map(({ text }) => text);
   for (const text of [typed.login, typed.remove, typed.grant, typed.temp]) assert.ok(greeted.includes(text), text);
