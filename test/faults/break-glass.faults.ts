@@ -54,6 +54,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
     config,
     inForce: () => config,
     policy: () => ({
+      verbs: {},
       rules: [{ name: "own", effect: { kind: "allow" }, replaces: null, match: anything }],
       freezes: [],
       breakGlass: { groups: ["engineers"], match: anything, exceptRisks: [], assurance: "none" },
