@@ -160,7 +160,12 @@ test("Guarantee (kubernetes): The cluster's own audit log names the person for e
     return all.some((event) => event.auditID === last) ? all : undefined;
   });
   const landed = events.filter((event) => isWrite(event));
-  assert.equal(landed.length, writes.length, "the cluster saw no write that we have no record of");
+  const unrecorded = landed.filter(({ auditID }) => !writes.some(({ details }) => details.auditId === auditID));
+  assert.deepEqual(
+    unrecorded.map(({ verb, requestURI, responseStatus }) => `${verb} ${requestURI} ${responseStatus?.code}`),
+    [],
+    "the cluster saw no write that we have no record of",
+  );
   for (const record of writes) {
     const event = landed.find((one) => one.auditID === record.details.auditId);
     assert.ok(event !== undefined, JSON.stringify(record.details));
