@@ -50,7 +50,11 @@ const town = await sharedWholeDemo((config) => ({
 function letList(resource, verbs) {
   const apiGroup = "rbac.authorization.k8s.io";
   const named = { apiVersion: `${apiGroup}/v1`, metadata: { name: `list-${resource}` } };
-  town.cluster.objects.put({ ...named, kind: "ClusterRole", rules: [{ apiGroups: ["*"], resources: [resource], verbs }] });
+  town.cluster.objects.put({
+    ...named,
+    kind: "ClusterRole",
+    rules: [{ apiGroups: ["*"], resources: [resource], verbs }],
+  });
   town.cluster.objects.put({
     ...named,
     kind: "ClusterRoleBinding",
@@ -58,7 +62,8 @@ function letList(resource, verbs) {
     subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
   });
 }
-for (const resource of ["pods", "nodes", "secrets", "poddisruptionbudgets", "daemonsets"]) letList(resource, ["get", "list", "watch"]);
+for (const resource of ["pods", "nodes", "secrets", "poddisruptionbudgets", "daemonsets"])
+  letList(resource, ["get", "list", "watch"]);
 
 test("Guarantee (policy): whoever is denied the basic reads of a cluster gets its content by no other read", async () => {
   const reading = [...verbs.values()].filter(
