@@ -9,6 +9,7 @@ import {
 } from "../../../core/helm.ts";
 import { type JsonObject, mapAt } from "../../../core/json.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
+import { jsonLimits, tryJson } from "../../../core/read-json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets.ts";
 import { ownTurn } from "../../../core/turns.ts";
@@ -97,18 +98,15 @@ async function dryRun(parts: HelmParts, place: ReleasePlace, upgrade: Upgrade): 
   if (rendered !== null) return rendered;
   return refuse(
     "bad-argument",
-    `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release", [upgrade.base])}`,
+    `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release, or one with too many values", [upgrade.base])}`,
     `Its values: \`/ops helm values ${releaseWords(place)} --all\``,
   );
 }
 
 /** Rounds integers beyond 2^53 as `helmReleaseIn` does: the stored release must get the same fingerprint. */
 function printedRelease(output: string): JsonObject | null {
-  try {
-    return mapAt(JSON.parse(output));
-  } catch {
-    return null;
-  }
+  const release = tryJson(output, jsonLimits.helmRelease);
+  return release === undefined ? null : mapAt(release);
 }
 
 async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promise<string | null> {
