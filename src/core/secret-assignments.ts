@@ -39,8 +39,11 @@ interface Assignment {
   readonly start: number;
 }
 
-export function* assignmentSpans(text: string, kind: TextKind): Iterable<Span> {
-  if (!secretHint.test(text)) return;
+export function assignmentSpans(text: string, kind: TextKind): Iterable<Span> {
+  return secretHint.test(text) ? spansIn(text, kind) : [];
+}
+
+function* spansIn(text: string, kind: TextKind): Iterable<Span> {
   const words = /[\w.-]+/g;
   // Up to here the text is inside a map of secrets, such as `credentials:`.
   let mapEnd = 0;

@@ -44,8 +44,11 @@ function programNamed(word: string): Program | undefined {
   return programs.find(({ name }) => name.test(own));
 }
 
-export function* optionSpans(text: string): Iterable<Span> {
-  if (!hint.test(text)) return;
+export function optionSpans(text: string): Iterable<Span> {
+  return hint.test(text) ? spansIn(text) : [];
+}
+
+function* spansIn(text: string): Iterable<Span> {
   const read = optionReader();
   let from = 0;
   for (const { 0: word, index } of text.matchAll(/\\\n|\n|\S+/g)) {

@@ -30,6 +30,8 @@ export function slackBodyReader(): (request: IncomingMessage, response: ServerRe
 /** What Bolt would parse as JSON. */
 function jsonIn(body: string, type: string | undefined): string {
   if (type !== "application/x-www-form-urlencoded") return body;
+  // A slash command has no `payload`, in plain or escaped letters, so it is not parsed twice.
+  if (!/(?:^|&)(?:payload=|[^=&%]*%)/.test(body)) return "";
   const { payload } = parse(body);
   return typeof payload === "string" ? payload : "";
 }
