@@ -30,6 +30,8 @@ test("a restored backup changes nothing until a person accepts it, and what ran 
   await town.startBot({ clock });
   const card = await ask(town, "rollback checkout because it crashes", "checkout");
   await town.vote(ben, card, "approve");
+  // An update that is still unsent in the backup would rewrite the card after the restore.
+  await town.card(({ ts, blocks }) => ts === card.ts && JSON.stringify(blocks).includes("Take my vote back"));
   await town.stopBot();
   cpSync(data, backup, { recursive: true, filter: (path) => !path.endsWith(".sock") });
   await town.startBot({ clock });
@@ -50,10 +52,9 @@ test("a restored backup changes nothing until a person accepts it, and what ran 
   accept(town, refusal);
   await accepted(town, clock);
   const hand = setInterval(() => clock.jump(5_000), 50);
-  const anew = await town.card(
-    (message) => message.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(message),
-  );
-  clearInterval(hand);
+  const anew = await town
+    .card((message) => message.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(message))
+    .finally(() => clearInterval(hand));
   const standing = town.slack.messages(card.channel).find((one) => one.ts === card.ts) as Message;
   assert.match(standing.text, /is done and verified/, "what was shown stays");
   await town.vote(finn, anew, "approve");

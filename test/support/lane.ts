@@ -74,3 +74,9 @@ for (const file of process.argv.slice(2)) {
     flushCompileCache();
   });
 }
+
+// A failed test can leave a timer or a server behind, which would keep this process alive for ever.
+setTimeout(() => {
+  process.stdout.write(`✖ failing tests: still running after the last file: ${process.getActiveResourcesInfo()}\n`);
+  process.exit(1);
+}, 120_000).unref();
