@@ -20,6 +20,9 @@ export interface CappedBot {
   stop(): Promise<void>;
 }
 
+/** Without the second flag V8 sizes the young generation by the machine's memory, outside the first cap. */
+const heapCap = ["--max-old-space-size=384", "--max-semi-space-size=16"];
+
 export async function startCappedBot(
   program: string,
   around: Surroundings,
@@ -28,7 +31,7 @@ export async function startCappedBot(
   const { slack, configFile, baseUrl } = around.town;
   const ofMode = mode === "http" ? { SLACK_SIGNING_SECRET: slack.signingSecret } : { SLACK_APP_TOKEN: slack.appToken };
   const child = fork(program, ["start", "--config", configFile], {
-    execArgv: ["--max-old-space-size=384", "--import", new URL("probe.mjs", import.meta.url).href],
+    execArgv: [...heapCap, "--import", new URL("probe.mjs", import.meta.url).href],
     env: { ...around.secrets, ...ofMode, SLACK_BOT_TOKEN: slack.botToken, SLACK_API_URL: slack.apiUrl },
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
