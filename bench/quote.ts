@@ -1,8 +1,8 @@
-// `node bench/quote.ts`: the figures that docs/sizing.md quotes in code become those of results.json.
+// `node bench/quote.ts`: the figures that docs/operate/sizing.md quotes in code become those of results.json.
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Results } from "./results.ts";
 
-const page = new URL("../docs/sizing.md", import.meta.url);
+const page = new URL("../docs/operate/sizing.md", import.meta.url);
 const { figures } = JSON.parse(readFileSync(new URL("results.json", import.meta.url), "utf8")) as Results;
 const text = readFileSync(page, "utf8").replace(/`(\S+) = [0-9.]+ [^`]+`/g, (quote, name) => {
   const figure = figures.find((one) => one.name === name);

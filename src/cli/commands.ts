@@ -63,7 +63,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage:
       "countersign rbac [--cluster NAME] [--namespaces NAME,… [--cluster-scoped]] [--kinds RESOURCE,…] [--groups NAME,…]\n                 [--users NAME,…] [--bot NAMESPACE/NAME | --bot-user NAME] [--standing] [--watch-secrets] [--watch-apps]\n                 [--constrained | --no-constrained] [--config FILE]\ncountersign rbac --enforce NAMESPACE… [--warn] [--exempt NAME,…] [--kinds RESOURCE,…]\n                 [--webhook URL [--webhook-ca FILE]] [--cluster NAME] [--config FILE]",
     summary: "print the RBAC manifests that a cluster needs, for kubectl apply",
-    help: "Prints YAML: the bot's own rights, as narrow as the server's version allows, and for each verb a role that is bound to its\napproved group alone. --namespaces binds those roles there instead of everywhere, and --cluster-scoped\nbinds what verbs need on nodes, which are in no namespace, too; --standing\nleaves them out, for people who hold write rights themselves; --kinds lists what apply and delete may work\non, such as configmaps,deployments.apps; --groups and --users name people's groups and users as the cluster knows them. --watch-secrets\nlets the bot list and watch Secrets, for their changes and Helm releases: its token could then read their data. The\nbot is the service account countersign/countersign unless --bot or --bot-user says otherwise. Changes nothing: docs/kubernetes-rbac.md.\n--enforce prints admission rules instead, by which the cluster refuses changes that did not come through the bot: docs/enforcement.md.",
+    help: "Prints YAML: the bot's own rights, as narrow as the server's version allows, and for each verb a role that is bound to its\napproved group alone. --namespaces binds those roles there instead of everywhere, and --cluster-scoped\nbinds what verbs need on nodes, which are in no namespace, too; --standing\nleaves them out, for people who hold write rights themselves; --kinds lists what apply and delete may work\non, such as configmaps,deployments.apps; --groups and --users name people's groups and users as the cluster knows them. --watch-secrets\nlets the bot list and watch Secrets, for their changes and Helm releases: its token could then read their data. The\nbot is the service account countersign/countersign unless --bot or --bot-user says otherwise. Changes nothing: docs/operate/kubernetes-rbac.md.\n--enforce prints admission rules instead, by which the cluster refuses changes that did not come through the bot: docs/security/enforcement.md.",
     load: async () => (await import("./rbac.ts")).rbac,
   },
   {
@@ -85,7 +85,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage:
       "countersign audit verify [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR] [--config FILE]\ncountersign audit export --out FILE [--archive DIR] [--config FILE]\ncountersign audit export --to s3://BUCKET/PREFIX|syslog+tls://HOST:PORT|syslog+tcp://HOST:PORT|otlp+https://HOST/v1/logs --state FILE\n                         [--ca FILE] [--log FILE] [--config FILE]\ncountersign audit prove REQUEST --out DIR [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR] [--config FILE]\ncountersign audit check-proof PROOF RECORD [--key VKEY|FILE]\ncountersign audit bundle --from DAY --until DAY --out FILE [--control NAME] [--signing-key FILE] [--archive DIR] [--config FILE]\ncountersign audit check-bundle FILE [--key VKEY|FILE]\ncountersign audit prune --dry-run [--config FILE]",
     summary: "verify, export and prove the audit log",
-    help: "Reads the log from the running bot, or else from its store. With --log, --checkpoints and --key it needs neither a bot nor\na configuration: see docs/audit-log.md. export --to sends what is new since the last time, which --state remembers, in order and at least\nonce; S3 takes AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY (AWS_SESSION_TOKEN, AWS_ENDPOINT_URL_S3), OTLP takes\nOTEL_EXPORTER_OTLP_HEADERS. --archive adds\nthe pruned content again. prune --dry-run shows what the running bot would prune next. The bot prunes by itself, as set in\nretention; to delete content sooner, shorten retention.",
+    help: "Reads the log from the running bot, or else from its store. With --log, --checkpoints and --key it needs neither a bot nor\na configuration: see docs/security/audit-log.md. export --to sends what is new since the last time, which --state remembers, in order and at least\nonce; S3 takes AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY (AWS_SESSION_TOKEN, AWS_ENDPOINT_URL_S3), OTLP takes\nOTEL_EXPORTER_OTLP_HEADERS. --archive adds\nthe pruned content again. prune --dry-run shows what the running bot would prune next. The bot prunes by itself, as set in\nretention; to delete content sooner, shorten retention.",
     load: async () => (await import("./audit.ts")).audit,
   },
   {
@@ -93,7 +93,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage:
       "countersign approval ask --url URL --action NAME --title TEXT --who PERSON --risk low|medium|high [--parameters FILE]\n  [--digest sha256:HEX] [--reason TEXT] [--author PERSON]… [--idempotency-key KEY] [--keys FILE]… [--timeout 30m]\ncountersign approval verify FILE --keys FILE… --caller NAME --action NAME [--parameters FILE] [--digest sha256:HEX]\n  [--issuer URL] [--at TIME]\ncountersign approval verify FILE --keys FILE… --any-action [--at TIME]",
     summary: "ask the approval service and wait, or check its statement offline",
-    help: "ask needs the caller's token in COUNTERSIGN_CALLER_TOKEN. It waits for the decision, checks the statement and prints it. At its\ntimeout, and when it is stopped, it withdraws the request. verify needs only the public keys, and --parameters or --digest; it prints\nthe claims. FILE may be - for the standard input. Both exit with 0 for a valid approval, with 3 for a signed denial, expiry,\nwithdrawal or failure, and with 1 for anything else. See docs/approval-service.md.",
+    help: "ask needs the caller's token in COUNTERSIGN_CALLER_TOKEN. It waits for the decision, checks the statement and prints it. At its\ntimeout, and when it is stopped, it withdraws the request. verify needs only the public keys, and --parameters or --digest; it prints\nthe claims. FILE may be - for the standard input. Both exit with 0 for a valid approval, with 3 for a signed denial, expiry,\nwithdrawal or failure, and with 1 for anything else. See docs/integrations/approval-service.md.",
     isGate: true,
     load: async () => (await import("./approval.ts")).approval,
   },
@@ -109,14 +109,14 @@ export const cliCommands: readonly CliCommand[] = [
     name: "operator",
     usage: "countersign operator manifest NAME\ncountersign operator run NAME",
     summary: "print the manifest of an operator that comes with the kit, or run it",
-    help: "manifest prints YAML for /ops apply, with the environment variables that the operator reads. run serves the operator until it\ngets SIGTERM. It needs NATS_URL, and takes NATS_TOKEN, NATS_USER (NATS_TOKEN is then the password) and NATS_CA_FILE. The\noperator named sample needs no platform. See docs/operator-kit.md.",
+    help: "manifest prints YAML for /ops apply, with the environment variables that the operator reads. run serves the operator until it\ngets SIGTERM. It needs NATS_URL, and takes NATS_TOKEN, NATS_USER (NATS_TOKEN is then the password) and NATS_CA_FILE. The\noperator named sample needs no platform. See docs/integrations/operator-kit.md.",
     load: async () => (await import("./operator.ts")).operator,
   },
   {
     name: "login",
     usage: "countersign login URL [--device] [--scope read] [--client-id ID]",
     summary: "sign in at a bot, so that your agent can use countersign mcp",
-    help: "Prints an address to open in a browser. --device shows a code for another device instead, for SSH sessions. --scope read\ngives an agent that cannot propose. The bot names the client id unless --client-id does. The tokens are kept under\n~/.config/countersign (XDG_CONFIG_HOME), for you alone. It needs no configuration file. See docs/agent-sign-in.md.",
+    help: "Prints an address to open in a browser. --device shows a code for another device instead, for SSH sessions. --scope read\ngives an agent that cannot propose. The bot names the client id unless --client-id does. The tokens are kept under\n~/.config/countersign (XDG_CONFIG_HOME), for you alone. It needs no configuration file. See docs/integrations/agent-sign-in.md.",
     load: async () => (await import("./login.ts")).login,
   },
   {

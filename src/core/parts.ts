@@ -11,7 +11,7 @@ export interface PartOfList {
   readonly state: string;
   /** Whether changes are refused while it is not well. */
   readonly stops: boolean;
-  /** The alert, and the runbook of the same name in docs/runbooks.md. */
+  /** The alert, and the runbook of the same name in docs/operate/alerts.md. */
   readonly alert: string;
   /** Whether `/readyz` answers 503 for it. */
   readonly unready: boolean;
@@ -67,7 +67,7 @@ export const partList: Readonly<Record<PartKind, PartOfList>> = {
 };
 
 /** Where the runbook stands. */
-export const runbookOf = (kind: PartKind): string => `docs/runbooks.md#${partList[kind].alert.toLowerCase()}`;
+export const runbookOf = (kind: PartKind): string => `docs/operate/alerts.md#${partList[kind].alert.toLowerCase()}`;
 
 /** Why each change is refused now, whatever it is, by the part that is to blame. */
 export type Refusing = Readonly<

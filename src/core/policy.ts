@@ -275,7 +275,7 @@ export interface Match {
 /** What a rule asks of one person. */
 export type PersonMatch = Pick<Match, "groups" | "subjects" | "assurance" | "onCall">;
 
-/** A CEL expression (https://github.com/google/cel-spec) over what docs/policy.md lists. */
+/** A CEL expression (https://github.com/google/cel-spec) over what docs/policy/policy.md lists. */
 export interface Condition {
   readonly expression: string;
   /** IANA zone of `now`. */

@@ -10,7 +10,7 @@ export interface JsonLimits {
 /** Twice the depth that a manifest may have. Code that walks a value overflows the stack at a few thousand levels. */
 const maxDepth = 200;
 
-/** docs/sizing.md lists them. Above `usual`, use `readLargeJson`, which lets other work run in between. */
+/** docs/operate/sizing.md lists them. Above `usual`, use `readLargeJson`, which lets other work run in between. */
 export const jsonLimits = {
   usual: { maxValues: 200_000, maxDepth },
   /** Its values are walked several times. Templates and manifests are strings, and count as one value each. */

@@ -1,4 +1,4 @@
-// What bot and operator say to each other, version 1. docs/operator-kit.md describes it for operators in other languages.
+// What bot and operator say to each other, version 1. docs/integrations/operator-kit.md describes it for operators in other languages.
 
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json.ts";
 import { tryJson } from "../core/read-json.ts";

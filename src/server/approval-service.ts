@@ -1,4 +1,4 @@
-// `POST /approvals` and the paths below it. See docs/approval-service.md.
+// `POST /approvals` and the paths below it. See docs/integrations/approval-service.md.
 import type { JsonObject } from "../core/json.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Caller } from "../core/ports/statements.ts";

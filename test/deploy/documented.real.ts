@@ -1,4 +1,4 @@
-// The chart's installation as docs/install.md has it: its files and its commands, as they stand there, on a real API server.
+// The chart's installation as docs/start/install.md has it: its files and its commands, as they stand there, on a real API server.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -16,7 +16,7 @@ const run = promisify(execFile);
 /** The blocks of one language below “Kubernetes”, in their order. */
 function blocksOf(language: string): readonly string[] {
   const kubernetes =
-    readFileSync("docs/install.md", "utf8")
+    readFileSync("docs/start/install.md", "utf8")
       .split(/^## /m)
       .find((section) => section.startsWith("Kubernetes")) ?? "";
   return [...kubernetes.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, "gms"))].map(([, text = ""]) => text);

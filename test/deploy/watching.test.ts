@@ -33,9 +33,9 @@ test("every alert has a severity, a sentence, and a runbook of its name; every r
   for (const { alert, labels, annotations } of rules) {
     assert.ok(["page", "ticket"].includes(labels.severity), alert);
     assert.match(annotations.summary, /\.$/, alert);
-    assert.equal(annotations.runbook, `docs/runbooks.md#${alert.toLowerCase()}`);
+    assert.equal(annotations.runbook, `docs/operate/alerts.md#${alert.toLowerCase()}`);
   }
-  const runbooks = readFileSync("docs/runbooks.md", "utf8");
+  const runbooks = readFileSync("docs/operate/alerts.md", "utf8");
   const books = [...runbooks.matchAll(/^### (Countersign\w+)$/gm)].map(([, name]) => name ?? "");
   assert.deepEqual(books.toSorted(), names.toSorted());
 });

@@ -11,7 +11,7 @@ test("each cause is either staged in test/diagnosis/staged, or listed there with
 });
 
 test("the docs count them right", () => {
-  const page = readFileSync(new URL("../../docs/diagnosis.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../docs/use/diagnosis.md", import.meta.url), "utf8");
   const staged = causes.length - Object.keys(notStaged).length;
   assert.equal(/stages (\d+ of the \d+) causes/.exec(page)?.[1], `${staged} of the ${causes.length}`);
 });

@@ -1,4 +1,4 @@
-// docs/audit-log.md: its program verifies a log that this program wrote, by itself, and sees an altered one.
+// docs/security/audit-log.md: its program verifies a log that this program wrote, by itself, and sees an altered one.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { checkpointAt, eventNumber, linesOf, newSigner } from "../audit/logs.ts"
 import { detailsFor, headOf, pruned, withoutWords } from "../audit/pruned-logs.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 
-const page = readFileSync("docs/audit-log.md", "utf8");
+const page = readFileSync("docs/security/audit-log.md", "utf8");
 
 test("the program in the page verifies a log with nothing but files and the public key", (t) => {
   const directory = temporaryDirectory(t);

@@ -25,7 +25,7 @@ export function casesReference(): string {
     "# Policy cases",
     "",
     "Generated from `src/policy-tests/schema.ts`. What a policy must say, for `countersign policy test`;",
-    "[the example](../../countersign.example.test.yaml) is such a file, and [policy language](../policy.md#before-it-rules) shows the way.",
+    "[the example](../../countersign.example.test.yaml) is such a file, and [policy language](../policy/policy.md#before-it-rules) shows the way.",
     "",
     ...section("The file", "", casesSchema),
   ];

@@ -3,14 +3,14 @@ import { globSync } from "node:fs";
 import { basename } from "node:path";
 import { anchorOf, headingsOf } from "./headings.ts";
 
-const index = "docs/decisions/README.md";
+const index = "docs/develop/decisions/README.md";
 
 export function decisionsPage(): readonly string[] {
   return [
     "# Decisions",
     "",
     "What could have been done in another way, with the reasons. Generated from the headings of these pages.",
-    ...globSync("docs/decisions/*.md", { exclude: [index] })
+    ...globSync("docs/develop/decisions/*.md", { exclude: [index] })
       .toSorted()
       .flatMap((file) => {
         const [title = "", ...decisions] = headingsOf(file);

@@ -52,7 +52,7 @@ export function guaranteesPage(): readonly string[] {
     "# Guarantees",
     "",
     "Generated from the names of the tests. Each sentence has a test that fails when it is no longer true.",
-    "[CONTRIBUTING.md](../CONTRIBUTING.md) says which command runs which tests.",
+    "[CONTRIBUTING.md](../../CONTRIBUTING.md) says which command runs which tests.",
     ...Object.entries(topics).flatMap(([topic, title]) => [
       ...["", `## ${title}`, "", "| guarantee | test |", "|---|---|"],
       ...all.filter((one) => one.topic === topic).map(rowOf),

@@ -1,4 +1,4 @@
-// docs/kubernetes-rbac.md: its configuration loads, and its commands print rights with which it works as it says.
+// docs/operate/kubernetes-rbac.md: its configuration loads, and its commands print rights with which it works as it says.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { temporaryDirectory } from "../store/samples.ts";
 import { printedRights } from "../support/linked.ts";
 
-const page = readFileSync("docs/kubernetes-rbac.md", "utf8");
+const page = readFileSync("docs/operate/kubernetes-rbac.md", "utf8");
 const yaml = /^```yaml\n(.*?)^```/ms.exec(page)?.[1] ?? "";
 const commands = [...page.matchAll(/^ {4}countersign (rbac [^|\n]*)/gm)].map(([, text = ""]) =>
   text.trim().split(" ").slice(1),

@@ -27,8 +27,8 @@ const ofProcess = await processFamilies();
 
 export const pages: readonly Page[] = [
   { file: "README.md", text: readme },
-  { file: "docs/decisions/README.md", text: () => page(decisionsPage()) },
-  { file: "docs/guarantees.md", text: () => page(guaranteesPage()) },
+  { file: "docs/develop/decisions/README.md", text: () => page(decisionsPage()) },
+  { file: "docs/security/guarantees.md", text: () => page(guaranteesPage()) },
   { file: "docs/reference/commands.md", text: commandsPage },
   { file: "docs/reference/cli.md", text: cliPage },
   { file: "docs/reference/refusals.md", text: refusalsPage },

@@ -30,7 +30,7 @@ test("every runbook that a message names is there", () => {
   const named = globSync("src/**/*.ts").flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/\brunbook (Countersign\w+)/gi)].map(([, name = ""]) => name),
   );
-  const books = headingsOf("docs/runbooks.md");
+  const books = headingsOf("docs/operate/alerts.md");
   const lost = [...named, ...Object.values(partList).map(({ alert }) => alert)].filter((name) => !books.includes(name));
   assert.deepEqual(lost, []);
 });

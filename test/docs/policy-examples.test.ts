@@ -19,7 +19,7 @@ import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { companyFiles } from "./company.ts";
 
-const page = readFileSync("docs/policy-examples.md", "utf8");
+const page = readFileSync("docs/policy/policy-examples.md", "utf8");
 const [, company = "", ...recipes] = page.split(/^## /m);
 const known = [
   "risks",

@@ -1,4 +1,4 @@
-// docs/policy.md names every word that there is, and no other.
+// docs/policy/policy.md names every word that there is, and no other.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import { declared } from "../../src/approvals/cel/types.ts";
 import { ruleCondition } from "../../src/config/sections/conditions.ts";
 import { ruleLimits as limits } from "../../src/config/sections/policy.ts";
 
-const page = readFileSync("docs/policy.md", "utf8");
+const page = readFileSync("docs/policy/policy.md", "utf8");
 
 function section(title: string): string {
   return page.split(/^## /m).find((part) => part.startsWith(title)) ?? assert.fail(`no section ${title}`);

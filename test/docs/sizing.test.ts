@@ -1,4 +1,4 @@
-// Holds the figures that docs/sizing.md quotes to those that were measured last.
+// Holds the figures that docs/operate/sizing.md quotes to those that were measured last.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -15,9 +15,9 @@ const measured = (file: string): readonly Measured[] =>
 /** `name` = value unit, in code: a figure as the runs write it. */
 const quoted = /`([a-z0-9-]+(?:\.[A-Za-z0-9-]+)+) = ([0-9.]+) ([^`]+)`/g;
 
-test("every figure that docs/sizing.md quotes is the one that was measured", () => {
+test("every figure that docs/operate/sizing.md quotes is the one that was measured", () => {
   const figures = ["bench/results.json", "bench/soak.json"].flatMap(measured);
-  const quotes = [...readFileSync("docs/sizing.md", "utf8").matchAll(quoted)];
+  const quotes = [...readFileSync("docs/operate/sizing.md", "utf8").matchAll(quoted)];
   assert.ok(quotes.length >= 10, `only ${quotes.length} figures are quoted`);
   for (const [, name = "", value = "", unit = ""] of quotes) {
     const figure = figures.find((one) => one.name === name);

@@ -1,4 +1,4 @@
-// What docs/operations.md says of a restored backup and of a new signing key: answers go on, changes wait for a person, nothing runs twice.
+// What docs/operate/operations.md says of a restored backup and of a new signing key: answers go on, changes wait for a person, nothing runs twice.
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

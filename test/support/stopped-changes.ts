@@ -68,7 +68,7 @@ export async function seenEverywhere(here: Here, cause: string): Promise<string>
     rules.some((rule) => rule.alert === alert && rule.annotations.runbook === runbook),
     alert,
   );
-  assert.match(readFileSync("docs/runbooks.md", "utf8"), new RegExp(`^### ${alert}$`, "m"));
+  assert.match(readFileSync("docs/operate/alerts.md", "utf8"), new RegExp(`^### ${alert}$`, "m"));
   return says;
 }
 

@@ -1,5 +1,5 @@
 // Envoy's external authorization (HTTP) in front of MCP servers: a tool call passes once people have approved it.
-// It needs Node.js 24 and `npm install jose canonicalize`. See docs/approval-service.md.
+// It needs Node.js 24 and `npm install jose canonicalize`. See docs/integrations/approval-service.md.
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { createRemoteJWKSet, jwtVerify } from "jose";

@@ -1,4 +1,4 @@
-# Envoy AI Gateway asks ext-authz.ts about every request of this route. See docs/approval-service.md.
+# Envoy AI Gateway asks ext-authz.ts about every request of this route. See docs/integrations/approval-service.md.
 apiVersion: aigateway.envoyproxy.io/v1beta1
 kind: MCPRoute
 metadata:

@@ -1,4 +1,4 @@
-# A migration that runs only after people have approved it in Slack. See docs/approval-service.md.
+# A migration that runs only after people have approved it in Slack. See docs/integrations/approval-service.md.
 name: migrate
 on:
   workflow_dispatch:

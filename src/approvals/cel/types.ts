@@ -70,7 +70,7 @@ const person = {
   onCall: listOf(one("schedule")),
 };
 
-/** Everything that an expression may name; `environment.ts` gives the values, docs/policy.md the meanings. */
+/** Everything that an expression may name; `environment.ts` gives the values, docs/policy/policy.md the meanings. */
 export const declared: Readonly<Record<string, CelType>> = Object.assign(
   Object.create(null) as Record<string, CelType>,
   {

@@ -221,7 +221,7 @@ export const botEvents = {
           "Where this is about what else is over: how many `links` lose what the provider said, how many `delegations`, `incidents`, `digests`, `unsent` messages and marks of `sent` ones go, all over `before` that time in ms.",
       },
       key: text("NAME+ID of the key that signed it."),
-      signature: text("That key's signature, in base64, over all else that stands here (docs/audit-log.md)."),
+      signature: text("That key's signature, in base64, over all else that stands here (docs/security/audit-log.md)."),
       policy: text("The digest of the policy whose retention it follows."),
       retention: { type: "object", description: "The spans, in ms: `requests`, and `records` or null." },
       archive: { type: ["array", "null"], description: "The files that hold the words now, each with its SHA-256." },

@@ -11,7 +11,7 @@ import { reachProvider } from "../../main/resource-server.ts";
 import { type Finding, fail, ok, type Patient, warn } from "./finding.ts";
 
 const what = "agents' tokens";
-const page = "See docs/agent-sign-in.md.";
+const page = "See docs/integrations/agent-sign-in.md.";
 
 export async function checkAgentTokens({ config, secrets }: Pick<Patient, "config" | "secrets">): Promise<Finding[]> {
   const { agents, identity } = config;

@@ -61,7 +61,7 @@ function storeOf({ config: { dataDirectory }, database }: Patient): StoreAtRest 
 /** A bot that runs has read its keys at the start: as long as it does, what waits can still come to its end. */
 function mendOf({ bot }: Patient, of: KeysOf, missing: readonly KeyName[]): string {
   const first = bot === null ? "" : "The bot still runs with the keys in memory: do not stop it yet. ";
-  return `${first}${putBackText(of, missing)} Each step: docs/operations.md, “A key that is missing”.`;
+  return `${first}${putBackText(of, missing)} Each step: docs/operate/operations.md, “A key that is missing”.`;
 }
 
 function formOf(of: KeysOf, name: KeyName): readonly Finding[] {

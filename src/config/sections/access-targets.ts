@@ -51,7 +51,7 @@ const useCase = s.object("One use case.", ["id", "values"], {
 });
 
 const dataos = s.object(
-  "Use cases of DataOS, through its grant resources: docs/temporary-access.md.",
+  "Use cases of DataOS, through its grant resources: docs/use/temporary-access.md.",
   ["base", "tokenEnv", "claim", "useCases"],
   {
     base: address("The instance's address.", { examples: ["https://example.dataos.app"] }),

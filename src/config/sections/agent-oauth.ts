@@ -5,7 +5,7 @@ import * as s from "../../core/settings.ts";
 /** RFC 6749, section 3.3: no space, quote or backslash. They also stand between quotes in a header. */
 const scope = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9_.:/@+#-]+$", maxLength: 200 });
 
-export const oauth = s.optional("How the provider writes access tokens: see docs/agent-sign-in.md.", {
+export const oauth = s.optional("How the provider writes access tokens: see docs/integrations/agent-sign-in.md.", {
   issuer: s.text(
     "Another authorization server of the same provider, as Okta has them. Default: `identity.provider.issuer`.",
     { pattern: "^https?://[^ ?#]+$", examples: ["https://example.okta.com/oauth2/default"] },
@@ -37,7 +37,7 @@ export function agentOAuthProblems({ agents, identity }: Config): readonly s.Pro
   if (agents === null) return [];
   if (identity === null) {
     const says =
-      "Agents ask with a person's token from your identity provider, but “identity” is missing. Add it (docs/sign-in.md), or remove “agents”.";
+      "Agents ask with a person's token from your identity provider, but “identity” is missing. Add it (docs/operate/sign-in.md), or remove “agents”.";
     return [{ path: ["agents"], says }];
   }
   const { issuer, scopes, onlyListedClients, loginClientId } = agents.oauth;

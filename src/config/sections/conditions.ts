@@ -70,7 +70,7 @@ const aboutPlan = {
   calendars: s.names("On a day of one of these calendars."),
   outsideCalendars: s.names("Not on a day of any of these calendars."),
   if: s.kind<string>({ type: "string", minLength: 1 })(
-    "A CEL expression that must be true. docs/policy.md lists the names that it can use.",
+    "A CEL expression that must be true. docs/policy/policy.md lists the names that it can use.",
     { examples: ["plan.replicas.after > plan.replicas.before * 2"] },
   ),
 };
@@ -98,7 +98,7 @@ export const condition = s.optional(matches, aboutRequest);
 export const ruleCondition = s.optional(matches, {
   ...aboutRequest,
   ci: s.object(
-    "The result of a workflow in GitHub Actions. Only for changes: see docs/github-actions.md.",
+    "The result of a workflow in GitHub Actions. Only for changes: see docs/integrations/github-actions.md.",
     ["workflow"],
     {
       workflow: s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9_-]+/[A-Za-z0-9._-]+/[A-Za-z0-9._-]+[.]ya?ml$" })(
@@ -109,7 +109,7 @@ export const ruleCondition = s.optional(matches, {
       is: s.choice(ciResults)("The result that matches.", { default: "passed" }),
     },
   ),
-  quality: s.object("The gate of a dataset. Only for changes: see docs/data-quality.md.", ["dataset"], {
+  quality: s.object("The gate of a dataset. Only for changes: see docs/use/data/data-quality.md.", ["dataset"], {
     dataset: s.text("CLUSTER:NAMESPACE/NAME of its CronJob.", {
       pattern: datasetPattern,
       examples: ["production:reporting/orders"],
@@ -118,7 +118,7 @@ export const ruleCondition = s.optional(matches, {
     is: s.choice(gateResults)("The result that matches.", { default: "passed" }),
   }),
   incident: s.choice(["open"])(
-    "An incident about the place is open or mitigated. Only for changes: see docs/incident-powers.md.",
+    "An incident about the place is open or mitigated. Only for changes: see docs/use/incidents/incident-powers.md.",
   ),
   severity: s.namesOf<Severity>()("`P0` to `P3`. Such an incident must have one of these severities."),
 });

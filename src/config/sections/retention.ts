@@ -4,7 +4,7 @@ import { textAt } from "../../core/json.ts";
 import * as s from "../../core/settings.ts";
 
 export const retention = s.object(
-  "When old data is deleted. Default: never. The audit log stays verifiable (docs/audit-log.md). Changes of this section need approval.",
+  "When old data is deleted. Default: never. The audit log stays verifiable (docs/security/audit-log.md). Changes of this section need approval.",
   ["requests"],
   {
     requests: s.duration(

@@ -93,7 +93,7 @@ function deniedTo({ asked }: Call, { code, reason, rule }: Denial): Refusal {
   if (code === "frozen")
     return refuse(code, `${asked.action} is blocked by the freeze ${rule}: ${reason}`, "Until when: `/ops freezes`");
   const signIn = code === "not-linked" || code === "groups-too-old";
-  const next = signIn ? "That person must sign in: `/ops login`" : "See “Rules” in docs/approval-service.md.";
+  const next = signIn ? "That person must sign in: `/ops login`" : "See “Rules” in docs/integrations/approval-service.md.";
   return refuse(
     code,
     `The policy refuses ${asked.action} for ${asked.who}. ${reason}`,

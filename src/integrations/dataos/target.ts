@@ -1,5 +1,5 @@
 // Use cases of DataOS, by its grant resources. Source: dataos.info, docs/resources/grant and docs/resources/manifest_attributes; the
-// paths are those of the Poros and Heimdall REST interfaces as its documentation and Python SDK show them (docs/temporary-access.md).
+// paths are those of the Poros and Heimdall REST interfaces as its documentation and Python SDK show them (docs/use/temporary-access.md).
 import { createHash } from "node:crypto";
 import { type UseCase, useCaseIdIn, useCaseName } from "../../core/access-targets.ts";
 import { at, type Json, listAt, textAt } from "../../core/json.ts";

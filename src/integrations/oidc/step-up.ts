@@ -31,7 +31,7 @@ function freshness({ claims, stepUp, now, skewMs }: Demanded): Unmet | null {
   if (typeof seconds !== "number") {
     return {
       says: `has no time ("auth_time"), and a fresh sign-in is needed`,
-      hint: "The identity provider's admin must add auth_time to its ID tokens: see docs/sign-in.md.",
+      hint: "The identity provider's admin must add auth_time to its ID tokens: see docs/operate/sign-in.md.",
     };
   }
   const age = now - seconds * 1000;

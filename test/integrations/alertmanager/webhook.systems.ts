@@ -1,4 +1,4 @@
-// Debian's Alertmanager fires the webhook, with the receiver that docs/incidents.md shows.
+// Debian's Alertmanager fires the webhook, with the receiver that docs/use/incidents/incidents.md shows.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { alertStory, relaxedByAlerts } from "../../support/alert-story.ts";

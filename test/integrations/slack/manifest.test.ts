@@ -30,7 +30,7 @@ describe("manifest.json", () => {
   });
 
   it("takes what the docs of signing in add to it", () => {
-    const docs = readFileSync(new URL("../../../docs/sign-in.md", import.meta.url), "utf8");
+    const docs = readFileSync(new URL("../../../docs/operate/sign-in.md", import.meta.url), "utf8");
     const added = JSON.parse(/```json\n([\s\S]*?)```/.exec(docs)?.[1] ?? "null") as Json;
     assert.deepEqual(listAt(added, "oauth_config", "scopes", "user"), ["openid", "profile"]);
     assert.deepEqual(listAt(added, "oauth_config", "redirect_urls"), ["https://ops.example.com/login/slack/callback"]);

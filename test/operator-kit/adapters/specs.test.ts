@@ -13,8 +13,8 @@ import { guidOf } from "./stand-ins/stand-in.ts";
 const ajv = new Ajv2020({ code: { regExp: linearRegExp } });
 
 for (const { name, type, specSchema, variables } of adapters)
-  test(`docs/${name}.md has a valid manifest, and names every key and variable`, () => {
-    const page = readFileSync(`docs/${name}.md`, "utf8");
+  test(`docs/integrations/${name}.md has a valid manifest, and names every key and variable`, () => {
+    const page = readFileSync(`docs/integrations/${name}.md`, "utf8");
     const manifest = parse(/```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
     assert.partialDeepStrictEqual(manifest, {
       version: "v1alpha",

@@ -67,7 +67,7 @@ function noProgram(): Refusal {
   return refuse(
     "no-such-system",
     "The bot can't change Helm releases: the helm program is not on its PATH.",
-    "The bot's admin must install it: see docs/helm.md. Reading works without it: `/ops helm list`",
+    "The bot's admin must install it: see docs/use/delivery/helm.md. Reading works without it: `/ops helm list`",
   );
 }
 
