@@ -13,7 +13,7 @@ import { transition } from "../src/dispatch/request/transition.ts";
 import { type BareChain, openBareChain } from "./bare-chain.ts";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
-import { openBenchStore, openDesk } from "./parts/desk.ts";
+import { openBenchStore, openDesk } from "./support/desk.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { executing } from "./sample-request.ts";
 import { median, medianRatio, percentile } from "./statistics.ts";

@@ -1,7 +1,7 @@
 // A bare hash-chained insert: what a log costs that only chains, on the same database with the same durability.
 import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
-import { canonicalJson } from "../src/core/digest.ts";
+import { canonicalJson } from "../src/core/json/digest.ts";
 
 export interface BareChain {
   /** Durable when it returns. */

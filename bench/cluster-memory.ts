@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { startPart } from "./parts/start-part.ts";
+import { startPart } from "./support/start-part.ts";
 import { inDirectory } from "./temporary.ts";
 
 const pods = 10_000;

@@ -19,7 +19,7 @@ export async function compiled(): Promise<string> {
 /** Where the measured bot is as the published package has it: `src/bot.js`, with everything that it needs. */
 export async function packaged(): Promise<string> {
   const tree = join(root, ".countersign", "package");
-  await bundle([{ in: "bench/parts/bot.ts", out: "src/bot" }, ...workers], tree);
+  await bundle([{ in: "bench/support/bot.ts", out: "src/bot" }, ...workers], tree);
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));
   return tree;
 }

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
-import type { Answered, Asked } from "./parts/diagnose.ts";
-import { type Part, startPart } from "./parts/start-part.ts";
+import type { Answered, Asked } from "./support/diagnose.ts";
+import { type Part, startPart } from "./support/start-part.ts";
 import { median, medianRatio } from "./statistics.ts";
 import { inDirectory } from "./temporary.ts";
 

@@ -10,7 +10,7 @@ import { builtProgram } from "../test/cluster/build.ts";
 import { issue, newAuthority, validAround } from "../test/cluster/certificates.ts";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
-import { startPart } from "./parts/start-part.ts";
+import { startPart } from "./support/start-part.ts";
 import { median } from "./statistics.ts";
 import { inDirectory } from "./temporary.ts";
 

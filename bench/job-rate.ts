@@ -5,7 +5,7 @@ import { type BackendClasses, createPostgresBackend, createRedisBackend, type Pg
 import { Redis } from "ioredis";
 import pg from "pg";
 import { sealRecord } from "../src/audit/chain.ts";
-import { systemClock } from "../src/clock.ts";
+import { systemClock } from "../src/core/time/system-clock.ts";
 import type { RequestId } from "../src/core/ids.ts";
 import type { Jobs } from "../src/core/ports/jobs.ts";
 import type { JobKind, Store } from "../src/core/ports/store.ts";

@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { packaged } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { openBenchStore } from "./parts/desk.ts";
-import { type Part, startPart } from "./parts/start-part.ts";
-import type { WorldFacts } from "./parts/world.ts";
+import { openBenchStore } from "./support/desk.ts";
+import { type Part, startPart } from "./support/start-part.ts";
+import type { WorldFacts } from "./support/world.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { median, medianRatio } from "./statistics.ts";
 

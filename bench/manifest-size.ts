@@ -1,5 +1,5 @@
 // A manifest of 1, 10 and 100 times an ordinary file: read, its risks told, planned, and shown with its whole diff.
-import { diffAttachment, planParts } from "../src/commands/render/request.ts";
+import { diffAttachment, planParts } from "../src/changes/render/request.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { defaultLimits } from "../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../src/integrations/yaml/parse.ts";

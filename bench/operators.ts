@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { connect } from "@nats-io/transport-node";
-import type { Asking } from "../src/core/action.ts";
-import { emptyScope } from "../src/core/cluster-scope.ts";
+import type { Asking } from "../src/core/verbs/action.ts";
+import { emptyScope } from "../src/core/config/cluster-scope.ts";
 import { noSystems } from "../src/core/ports/systems.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
@@ -14,7 +14,7 @@ import { until } from "../test/cluster/until.ts";
 import { debianNats, startNats } from "../test/integrations/nats/server.ts";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { startPart } from "./parts/start-part.ts";
+import { startPart } from "./support/start-part.ts";
 import { median, medianRatio } from "./statistics.ts";
 
 type Ending = (() => Promise<void>)[];

@@ -1,9 +1,9 @@
 // Replicas of the bot on one database, each a process with a data directory of its own and the keys of the first.
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { benchConfig } from "./parts/bench-config.ts";
-import type { ReplicaOptions } from "./parts/replica.ts";
-import { type Part, type PartOptions, startPart } from "./parts/start-part.ts";
+import { benchConfig } from "./support/bench-config.ts";
+import type { ReplicaOptions } from "./support/replica.ts";
+import { type Part, type PartOptions, startPart } from "./support/start-part.ts";
 
 export interface ReplicasOptions extends Omit<ReplicaOptions, "configFile"> {
   readonly directory: string;

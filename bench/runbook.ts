@@ -10,8 +10,8 @@ import { approve, idOf, requestIn, saysOf, tell, wordsOf } from "../test/support
 import { ana, ben, breachesOf, startTown, type Town } from "../test/support/town.ts";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
-import type { ReplicaOptions } from "./parts/replica.ts";
-import { type Part, startPart } from "./parts/start-part.ts";
+import type { ReplicaOptions } from "./support/replica.ts";
+import { type Part, startPart } from "./support/start-part.ts";
 
 const mostSteps = 500;
 const patienceMs = 900_000;

@@ -1,6 +1,6 @@
 // An audit event of the usual size.
-import type { AuditEvent } from "../src/core/audit.ts";
-import { digestOfText } from "../src/core/digest.ts";
+import type { AuditEvent } from "../src/core/records/audit.ts";
+import { digestOfText } from "../src/core/json/digest.ts";
 import { humanOf } from "../src/core/person.ts";
 
 const account = { enterpriseId: null, teamId: "T0LOCAL01", userId: "U0BENCH01" };

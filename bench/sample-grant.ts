@@ -1,7 +1,7 @@
 // An active grant for the measurements.
-import type { Grant } from "../src/core/access.ts";
+import type { Grant } from "../src/core/records/access.ts";
 import { humanOf } from "../src/core/person.ts";
-import { accountOf } from "./parts/desk.ts";
+import { accountOf } from "./support/desk.ts";
 import { requestId } from "./sample-request.ts";
 
 const personOf = (userId: string) => ({ human: humanOf(accountOf(userId), null), userId, name: userId.toLowerCase() });

@@ -1,7 +1,7 @@
 // A slash command as Slack signs and sends it; each one is a delivery of its own.
 import { randomBytes } from "node:crypto";
 import { signatureOf } from "../demo/slack/http-line.ts";
-import type { WorldFacts } from "./parts/world.ts";
+import type { WorldFacts } from "./support/world.ts";
 
 export interface SignedCommand {
   readonly body: string;

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
-import type { CacheDetail } from "./parts/our-cache.ts";
-import { type Part, startPart } from "./parts/start-part.ts";
+import type { CacheDetail } from "./support/our-cache.ts";
+import { type Part, startPart } from "./support/start-part.ts";
 import { inDirectory } from "./temporary.ts";
 
 const shape = { namespaces: 20, workloads: 10, podsPerWorkload: 25 };

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { decide } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { type Desk, openDesk } from "./parts/desk.ts";
+import { type Desk, openDesk } from "./support/desk.ts";
 import { pending } from "./sample-request.ts";
 import { median, medianRatio } from "./statistics.ts";
 import { inDirectory } from "./temporary.ts";

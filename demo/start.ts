@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { resourceOf } from "../src/core/agent-oauth.ts";
+import { resourceOf } from "../src/core/config/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
 import { loadConfigured, startConfigured } from "./bot.ts";

@@ -3,7 +3,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild-wasm";
-import { assets, builtName, installedAt } from "../src/pictures/assets.ts";
+import { assets, builtName, installedAt } from "../src/integrations/pictures/assets.ts";
 import { compiledSchema } from "./compiled-schema.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
@@ -19,8 +19,8 @@ export const workers: readonly Entry[] = [
   "store",
   "integrations/yaml",
   "integrations/ical",
-  "server/operations",
-  "pictures",
+  "app/operations",
+  "integrations/pictures",
 ].map((folder) => ({
   in: `src/${folder}/worker.ts`,
   out: `src/${folder}/worker`,
@@ -48,7 +48,7 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     logLevel: "warning",
   });
   const beside = Object.values(assets);
-  for (const asset of beside) cpSync(installedAt(asset), join(outdir, "src", "pictures", builtName(asset)));
+  for (const asset of beside) cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
   return [...Object.keys(metafile.inputs), ...beside.map((asset) => `node_modules/${asset}`)];
 }
 

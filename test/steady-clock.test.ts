@@ -1,7 +1,7 @@
 // The bot's clock goes on by what nobody can set; a suspended machine is not a jump, and a set clock is noticed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { steadyClock } from "../src/steady-clock.ts";
+import { steadyClock } from "../src/app/steady-clock.ts";
 
 function machine() {
   const at = { wall: 1_800_000_000_000, monotonic: 5_000, uptime: 90_000 };

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { readConfig } from "../../src/cli/settings.ts";
-import { acceptFile, acceptLine } from "../../src/main/policy.ts";
+import { acceptFile, acceptLine } from "../../src/app/policy.ts";
 import { startNats } from "../../test/integrations/nats/server.ts";
 import { type AgentTown, startAgentTown } from "../../test/support/agents.ts";
 import { webhookToken, withIncidents } from "../../test/support/incidents.ts";

@@ -1,5 +1,5 @@
 // Answers of Prometheus and Loki, manifests of operators, and a large policy.
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { natsApiOf } from "../../src/operator-kit/manifest.ts";
 import { wordsOf } from "../../test/support/talk.ts";
 import { ana } from "../../test/support/town.ts";

@@ -1,7 +1,7 @@
 // A stand-in for Argo CD's application controller (controller/appcontroller.go). Each round takes one step, so it lags as the real one does.
 
-import { canonicalJson } from "../../src/core/digest.ts";
-import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json.ts";
+import { canonicalJson } from "../../src/core/json/digest.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
 import { type Commit, marked, timestamp, type World } from "./world.ts";
 

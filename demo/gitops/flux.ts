@@ -1,7 +1,7 @@
 // A stand-in for Flux's kustomize-controller. It applies at its interval or when asked, and leaves a suspended object's status as it is.
 
-import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json.ts";
-import { readDuration } from "../../src/core/params.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { readDuration } from "../../src/core/verbs/params.ts";
 import { type Commit, marked, timestamp, type World } from "./world.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";

@@ -1,6 +1,6 @@
 // Runs the stand-ins for Argo CD and Flux against any API server.
 import { join } from "node:path";
-import { systemClock } from "../../src/clock.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { SampleCluster } from "../cluster/cluster.ts";
 import { argoRound } from "./argo-cd.ts";
 import { fluxRound } from "./flux.ts";

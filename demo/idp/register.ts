@@ -1,5 +1,5 @@
 // Programs register themselves (RFC 7591), always as public clients: so an agent connects with the bot's address alone.
-import { type Json, listAt, textAt } from "../../src/core/json.ts";
+import { type Json, listAt, textAt } from "../../src/core/json/json.ts";
 import type { TokenAnswer, TokenParts } from "./token.ts";
 
 const MOST_CLIENTS = 1_000;

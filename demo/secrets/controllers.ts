@@ -1,7 +1,7 @@
 // Stand-ins for cert-manager 1.21 and External Secrets 1.3: what one round of each writes, as their source has it.
 import { X509Certificate } from "node:crypto";
-import { digestOf } from "../../src/core/digest.ts";
-import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
+import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { issue, newAuthority } from "./x509.ts";
 
 /** The Secret is written first. The status is a merge patch. */

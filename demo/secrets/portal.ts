@@ -1,5 +1,5 @@
 // The namespace portal: a Certificate, a plain TLS Secret, and an ExternalSecret that a Deployment reads.
-import { type JsonObject, textAt } from "../../src/core/json.ts";
+import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
 import { certManager, externalSecrets, type Outside, tlsSecret } from "./controllers.ts";
 

@@ -1,6 +1,6 @@
 // The demo's two sign-ins as one thing: its identity provider, and the client of the local Slack's app.
 import { randomBytes } from "node:crypto";
-import { resourceOf } from "../../src/core/agent-oauth.ts";
+import { resourceOf } from "../../src/core/config/agent-oauth.ts";
 import { type LocalIdp, startLocalIdp } from "../idp/idp.ts";
 import type { LocalSlackOptions } from "../slack/local-slack.ts";
 import { originOf, type SignInAddresses } from "./addresses.ts";

@@ -1,6 +1,6 @@
 // A stand-in for the Spark Operator 2.5, one state at a time: internal/controller/sparkapplication. Pure, so any API server can run it.
-import { canonicalJson } from "../../src/core/digest.ts";
-import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json.ts";
+import { canonicalJson } from "../../src/core/json/digest.ts";
+import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { hasEnded, isSuspended, stateOf } from "../../src/kubernetes/spark/application.ts";
 import { sizeOf } from "../../src/kubernetes/spark/size.ts";
 import { apiTime } from "../cluster/object.ts";

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { readFile, rename } from "node:fs/promises";
 import type { Clock } from "../core/ports/clock.ts";
-import { copiedLine } from "../core/written.ts";
+import { copiedLine } from "../core/text/written.ts";
 import type { Witness } from "./witness.ts";
 
 export interface Acceptance {

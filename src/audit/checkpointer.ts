@@ -1,5 +1,5 @@
 // Signs the log's head every minute or hundred records, and refuses when the log does not continue what was signed.
-import type { AuditEvent } from "../core/audit.ts";
+import type { AuditEvent } from "../core/records/audit.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";

@@ -1,9 +1,9 @@
 // `countersign audit WORDS`: what people did, from a log's lines alone, and whether that log is whole.
-import type { AuditFilter, AuditRecord } from "../core/audit.ts";
+import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import type { RequestId } from "../core/ids.ts";
-import { isJsonObject, listAt } from "../core/json.ts";
-import { readDuration } from "../core/params.ts";
-import { plainText, plainTime } from "../core/plain-text.ts";
+import { isJsonObject, listAt } from "../core/json/json.ts";
+import { readDuration } from "../core/verbs/params.ts";
+import { plainText, plainTime } from "../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditQuestion } from "../core/ports/requests.ts";
 import { isRefusal } from "../core/refusal.ts";
 import type { CliResult } from "./cli.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseOptions } from "../core/cli-options.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
 import { parseRequestId } from "../core/ids.ts";
 import { type AuditCliDefaults, type Flags, Inputs, NotUsable, options } from "./cli-inputs.ts";
 import { searchLines } from "./cli-search.ts";

@@ -1,5 +1,5 @@
 // Whether a log continues what the second place vouches for, and what may be done about it where it does not.
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/json/json.ts";
 import { Altered } from "./block-tree.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import type { LogTree } from "./log-tree.ts";

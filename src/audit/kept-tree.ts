@@ -1,5 +1,5 @@
 // What is kept of the log's tree, so that a start does not read the log from its beginning: believed only under a checkpoint outside.
-import { type Json, type JsonObject, textAt } from "../core/json.ts";
+import { type Json, type JsonObject, textAt } from "../core/json/json.ts";
 import { blockRecords } from "./block-tree.ts";
 import type { Verifier } from "./note.ts";
 import { hashBytes } from "./tree.ts";

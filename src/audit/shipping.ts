@@ -1,5 +1,5 @@
 // The log on its way to another keeper: in order, in batches, each known to have arrived before the next is sent.
-import type { AuditRecord } from "../core/audit.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
 import { prunedSeq } from "./entry.ts";
 import type { Lines } from "./verify.ts";
 

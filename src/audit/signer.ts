@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import type { RandomBytes } from "../core/ids.ts";
-import { keptOnce } from "../files/kept-once.ts";
+import { keptOnce } from "../core/files/kept-once.ts";
 import { isKeyName, parseVkey, type Signer, verifierOf, vkeyOf } from "./note.ts";
 
 export interface SignerFiles {

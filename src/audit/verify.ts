@@ -1,5 +1,5 @@
 // Whether a log is whole: from its lines, its checkpoints and the public key, and nothing else.
-import type { AuditRecord } from "../core/audit.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import { entryOf, firstPlace, placeAfter } from "./entry.ts";
 import type { Verifier } from "./note.ts";

@@ -1,8 +1,8 @@
 // What a call sets going without writing it, such as the source of a sync. It is approved with the call.
-import { digestOf } from "../core/digest.ts";
-import { at, type JsonObject } from "../core/json.ts";
-import { fullName } from "../core/kube.ts";
-import { type Change, type ObjectChange, objectChanges } from "../core/plan.ts";
+import { digestOf } from "../core/json/digest.ts";
+import { at, type JsonObject } from "../core/json/json.ts";
+import { fullName } from "../core/kube/kube.ts";
+import { type Change, type ObjectChange, objectChanges } from "../core/records/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { briefValue } from "./words.ts";
 

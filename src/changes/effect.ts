@@ -1,11 +1,11 @@
 // A change in an outside system, as people, the policy and the digest see it.
 
-import { canonicalJson } from "../core/digest.ts";
-import { isJsonObject, type Json } from "../core/json.ts";
-import { membershipIn, namedGoal } from "../core/membership.ts";
-import type { EffectChange, Goal, PlannedChange } from "../core/plan.ts";
-import { isStatement } from "../core/statement.ts";
-import { visible } from "../core/visible.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { isJsonObject, type Json } from "../core/json/json.ts";
+import { membershipIn, namedGoal } from "../core/records/membership.ts";
+import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
+import { isStatement } from "../core/records/statement.ts";
+import { visible } from "../core/text/visible.ts";
 import { tagOf } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
 import { textDiff } from "../kubernetes/text-diff.ts";

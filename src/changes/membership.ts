@@ -1,7 +1,7 @@
 // Somebody becomes, stays or is no longer a member of something in another system. Digests and machines name it as `kind: membership`.
-import type { HeldMembership } from "../core/access.ts";
-import type { Becoming } from "../core/membership.ts";
-import { visible } from "../core/visible.ts";
+import type { HeldMembership } from "../core/records/access.ts";
+import type { Becoming } from "../core/records/membership.ts";
+import { visible } from "../core/text/visible.ts";
 import type { EffectView } from "./effect.ts";
 
 export function membershipView(change: HeldMembership & Becoming): EffectView {

@@ -1,9 +1,9 @@
 // What of a changed object is approved: where it stands, the exact call, and every field with its value before and after.
 
 import { createHmac } from "node:crypto";
-import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json.ts";
-import type { ObjectRef } from "../core/kube.ts";
-import type { PreviewedChange } from "../core/plan.ts";
+import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
+import type { ObjectRef } from "../core/kube/kube.ts";
+import type { PreviewedChange } from "../core/records/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { boundContent } from "./bound.ts";
 import type { Identities, Under } from "./view.ts";

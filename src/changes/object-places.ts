@@ -1,9 +1,9 @@
 // The places of a changed object, one for each state of its labels.
-import { canonicalJson } from "../core/digest.ts";
-import { at } from "../core/json.ts";
-import { type KubeObject, labelsOf, type ObjectRef } from "../core/kube.ts";
-import type { PreviewedChange } from "../core/plan.ts";
-import type { Place } from "../core/policy.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { at } from "../core/json/json.ts";
+import { type KubeObject, labelsOf, type ObjectRef } from "../core/kube/kube.ts";
+import type { PreviewedChange } from "../core/records/plan.ts";
+import type { Place } from "../core/policy/policy.ts";
 import { executorsAskedBy } from "../kubernetes/spark/executors-asked.ts";
 
 type Seen = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | "labels" | "deploys">;

@@ -1,6 +1,6 @@
 // A change of one Kubernetes object, as people, the policy and the digest see it.
-import { fullName } from "../core/kube.ts";
-import type { PreviewedChange } from "../core/plan.ts";
+import { fullName } from "../core/kube/kube.ts";
+import type { PreviewedChange } from "../core/records/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { sidesOf } from "../kubernetes/left-out.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";

@@ -1,14 +1,14 @@
 // The start of a runbook or a schedule, as people, the policy and the digest see it.
 
-import { shortDigest } from "../core/digest.ts";
-import { type Json, type JsonObject, mapAt } from "../core/json.ts";
-import type { Part, Text } from "../core/message.ts";
-import { time } from "../core/message.ts";
-import { durationText } from "../core/params.ts";
-import { plainTime } from "../core/plain-text.ts";
-import type { Place } from "../core/policy.ts";
-import type { ApprovedStep, ProcedureChange, Repeat, Step } from "../core/procedure.ts";
-import { visible } from "../core/visible.ts";
+import { shortDigest } from "../core/json/digest.ts";
+import { type Json, type JsonObject, mapAt } from "../core/json/json.ts";
+import type { Part, Text } from "../core/messages/message.ts";
+import { time } from "../core/messages/message.ts";
+import { durationText } from "../core/verbs/params.ts";
+import { plainTime } from "../core/messages/plain-text.ts";
+import type { Place } from "../core/policy/policy.ts";
+import type { ApprovedStep, ProcedureChange, Repeat, Step } from "../core/records/procedure.ts";
+import { visible } from "../core/text/visible.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
 import type { ChangeView } from "./view.ts";
 

@@ -1,8 +1,8 @@
 // A change of a Helm release, as people, the policy and the digest see it.
-import type { ReleaseChange } from "../core/helm.ts";
-import { fullName } from "../core/kube.ts";
-import { type PreviewedChange, shownOf } from "../core/plan.ts";
-import { visible } from "../core/visible.ts";
+import type { ReleaseChange } from "../core/records/helm.ts";
+import { fullName } from "../core/kube/kube.ts";
+import { type PreviewedChange, shownOf } from "../core/records/plan.ts";
+import { visible } from "../core/text/visible.ts";
 import { objectView } from "./object.ts";
 import type { ChangeView } from "./view.ts";
 import { signOf } from "./words.ts";

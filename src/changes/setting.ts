@@ -1,12 +1,12 @@
 // A change of the bot's own settings: a halt is on or off; of anything else the lines that change are shown.
 
-import { digestOf } from "../core/digest.ts";
-import { isHalt } from "../core/halt.ts";
-import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../core/json.ts";
-import { type Part, time } from "../core/message.ts";
-import type { SettingChange } from "../core/plan.ts";
-import type { RiskFact } from "../core/risk.ts";
-import { visible } from "../core/visible.ts";
+import { digestOf } from "../core/json/digest.ts";
+import { isHalt } from "../core/records/halt.ts";
+import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../core/json/json.ts";
+import { type Part, time } from "../core/messages/message.ts";
+import type { SettingChange } from "../core/records/plan.ts";
+import type { RiskFact } from "../core/policy/risk.ts";
+import { visible } from "../core/text/visible.ts";
 import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
 import type { ChangeView } from "./view.ts";

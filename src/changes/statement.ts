@@ -1,9 +1,9 @@
 // A caller's action as people read it: every parameter on a line of its own, written so that no value passes for another line.
-import { digestOf } from "../core/digest.ts";
-import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core/json.ts";
-import type { Part } from "../core/message.ts";
-import type { EffectChange } from "../core/plan.ts";
-import { escapeOf, visible } from "../core/visible.ts";
+import { digestOf } from "../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core/json/json.ts";
+import type { Part } from "../core/messages/message.ts";
+import type { EffectChange } from "../core/records/plan.ts";
+import { escapeOf, visible } from "../core/text/visible.ts";
 import type { EffectView } from "./effect.ts";
 import { moreInDiff, valueText } from "./words.ts";
 

@@ -1,10 +1,10 @@
 // What is told and asked about a change, whatever its kind: cards, diffs, the command line, the policy's question and digests read this.
 
-import type { Json, JsonObject } from "../core/json.ts";
-import type { Part } from "../core/message.ts";
-import type { PlannedChange } from "../core/plan.ts";
-import type { Place } from "../core/policy.ts";
-import type { RiskFact } from "../core/risk.ts";
+import type { Json, JsonObject } from "../core/json/json.ts";
+import type { Part } from "../core/messages/message.ts";
+import type { PlannedChange } from "../core/records/plan.ts";
+import type { Place } from "../core/policy/policy.ts";
+import type { RiskFact } from "../core/policy/risk.ts";
 import { effectView } from "./effect.ts";
 import { objectView } from "./object.ts";
 import { procedureView } from "./procedure.ts";

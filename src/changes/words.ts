@@ -1,8 +1,8 @@
 // Values and names of changes as people read them.
-import { isEviction } from "../core/kube.ts";
-import type { Part } from "../core/message.ts";
-import type { ObjectChange } from "../core/plan.ts";
-import { visible } from "../core/visible.ts";
+import { isEviction } from "../core/kube/kube.ts";
+import type { Part } from "../core/messages/message.ts";
+import type { ObjectChange } from "../core/records/plan.ts";
+import { visible } from "../core/text/visible.ts";
 
 const signs = { create: "+ create", update: "~ change", delete: "- delete" } as const;
 

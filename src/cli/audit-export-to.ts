@@ -3,7 +3,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { linesOf } from "../audit/files.ts";
 import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
-import { parseOptions } from "../core/cli-options.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
 import { openSink } from "./audit-sinks.ts";
 import { WrongWords } from "./words.ts";
 

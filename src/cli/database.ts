@@ -1,7 +1,7 @@
 // The database that a command of the command line works on, where the environment names one.
-import { localClock } from "../clock.ts";
-import type { Config } from "../core/config.ts";
-import { databaseOptions } from "../main/database.ts";
+import { localClock } from "../core/time/system-clock.ts";
+import type { Config } from "../core/config/config.ts";
+import { databaseOptions } from "../app/database.ts";
 import type { PostgresOptions } from "../store/postgres/open.ts";
 import { readDatabaseUrl } from "./settings.ts";
 

@@ -1,7 +1,7 @@
 // `countersign demo`: everything on this machine, to try it.
 
 import { startDemo } from "../../demo/start.ts";
-import { parseOptions } from "../core/cli-options.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { problem } from "./output.ts";

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { writtenText } from "../core/written.ts";
+import { writtenText } from "../core/text/written.ts";
 
 export async function readInput(file: string): Promise<string | Refusal> {
   const isStandard = file === "-";

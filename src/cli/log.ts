@@ -1,7 +1,7 @@
 // The operator's log on pino: one JSON line per event, without secrets, errors reduced to what is safe to keep.
 import pino from "pino";
 import type { Log, LogFields } from "../core/ports/log.ts";
-import { redact } from "../core/secrets.ts";
+import { redact } from "../core/secrets/secrets.ts";
 import { boundedLines, type Lines } from "./log-lines.ts";
 import { type Later, withoutRepeats } from "./log-repeats.ts";
 import { standardError } from "./standard-error.ts";

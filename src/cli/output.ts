@@ -1,6 +1,6 @@
 // What the command line prints.
 import type { Refusal } from "../core/refusal.ts";
-import { redact, redactJson } from "../core/secrets.ts";
+import { redact, redactJson } from "../core/secrets/secrets.ts";
 
 export function problem(message: string, hint: string): string {
   return redact(`${message}\n${hint}\n`);

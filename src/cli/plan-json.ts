@@ -1,10 +1,10 @@
 // A plan as JSON for machines; the shape is described in docs/reference/cli.md.
-import { explain } from "../approvals/explain.ts";
-import { needWords } from "../approvals/needed.ts";
+import { explain } from "../approvals/policy/explain.ts";
+import { needWords } from "../approvals/quorum/needed.ts";
 import { changeView } from "../changes/view.ts";
-import type { JsonObject } from "../core/json.ts";
-import type { Plan } from "../core/plan.ts";
-import type { Decision } from "../core/policy.ts";
+import type { JsonObject } from "../core/json/json.ts";
+import type { Plan } from "../core/records/plan.ts";
+import type { Decision } from "../core/policy/policy.ts";
 import type { MadePlan } from "./plan-make.ts";
 
 export function asPlanJson({ plan, decision, caveats }: MadePlan): JsonObject {

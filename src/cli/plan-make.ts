@@ -1,16 +1,16 @@
 // The bot's own plan and decision, made without a bot: nothing is asked of anybody and nothing changed.
 
-import { decidePolicy } from "../approvals/policy.ts";
+import { decidePolicy } from "../approvals/policy/policy.ts";
 import { changeView } from "../changes/view.ts";
-import { systemClock } from "../clock.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { verbs } from "../commands/index.ts";
-import type { AnyAction } from "../core/action.ts";
-import type { Config } from "../core/config.ts";
-import { groupsAbove } from "../core/groups.ts";
-import { noIncidents } from "../core/incident-powers.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
+import type { Config } from "../core/config/config.ts";
+import { groupsAbove } from "../core/policy/groups.ts";
+import { noIncidents } from "../core/records/incident-powers.ts";
 import { humanOf, type Person } from "../core/person.ts";
-import type { Plan } from "../core/plan.ts";
-import type { Decision } from "../core/policy.ts";
+import type { Plan } from "../core/records/plan.ts";
+import type { Decision } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { noEffects } from "../core/ports/effects.ts";
 import type { Ports } from "../core/ports/index.ts";

@@ -1,8 +1,8 @@
 // A plan as lines on a terminal.
 
-import { explain } from "../approvals/explain.ts";
+import { explain } from "../approvals/policy/explain.ts";
 import { changeView } from "../changes/view.ts";
-import { visible } from "../core/visible.ts";
+import { visible } from "../core/text/visible.ts";
 import { undoText } from "./plan-json.ts";
 import type { MadePlan } from "./plan-make.ts";
 

@@ -2,7 +2,7 @@
 
 import { verbs } from "../commands/index.ts";
 import { isRefusal } from "../core/refusal.ts";
-import { redact, redactJson } from "../core/secrets.ts";
+import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";

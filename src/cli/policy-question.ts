@@ -1,17 +1,17 @@
 // What `policy why` and `policy test` suppose, as the bot itself would ask the policy about it.
-import { supposedProblems } from "../approvals/check-supposed.ts";
-import { supposedIncidents } from "../approvals/supposed-incident.ts";
-import { supposedAsker } from "../approvals/supposed-person.ts";
+import { supposedProblems } from "../approvals/lint/supposed.ts";
+import { supposedIncidents } from "../approvals/simulate/supposed-incident.ts";
+import { supposedAsker } from "../approvals/simulate/supposed-person.ts";
 import { ruledVerbs, verbNames, verbs } from "../commands/index.ts";
 import { policyFacts } from "../config/load.ts";
-import type { Config } from "../core/config.ts";
-import type { Question } from "../core/policy.ts";
-import type { Supposition } from "../core/policy-case.ts";
+import type { Config } from "../core/config/config.ts";
+import type { Question } from "../core/policy/policy.ts";
+import type { Supposition } from "../core/policy/policy-case.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { suppose } from "../dispatch/plan/suppose.ts";
-import type { CasesContext } from "../policy-tests/cases.ts";
-import type { ReadCommand } from "../policy-tests/given.ts";
+import type { CasesContext } from "./policy-tests/cases.ts";
+import type { ReadCommand } from "./policy-tests/given.ts";
 
 export function questionFor(config: Config, given: Supposition): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };

@@ -1,7 +1,7 @@
 // `countersign rbac --enforce`: its words, read into what the admission rules are made of.
 
-import type { ClusterConfig, Config } from "../core/config.ts";
-import { readLimited } from "../files/read-limited.ts";
+import type { ClusterConfig, Config } from "../core/config/config.ts";
+import { readLimited } from "../core/files/read-limited.ts";
 import type { Enforcement } from "../kubernetes/enforcement.ts";
 import type { ListedKind } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";

@@ -1,6 +1,6 @@
 // One run of the command line: the word is found, its file loaded, and whatever goes wrong told with an exit status.
 
-import { readVersion } from "../version.ts";
+import { readVersion } from "../app/version.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
 import { logWritten, openLog } from "./log.ts";
 import { problem } from "./output.ts";

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { RunbookFile, RunbookFiles } from "../config/runbook-files.ts";
-import { mebibyte, readLimited } from "../files/read-limited.ts";
+import { mebibyte, readLimited } from "../core/files/read-limited.ts";
 
 /** YAML takes some 60 times its size while it is read. */
 const maxFileBytes = mebibyte;

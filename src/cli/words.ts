@@ -1,5 +1,5 @@
 // Words of the command line that the command itself takes, among words that somebody else reads.
-import { mergeOptionValues } from "../core/cli-options.ts";
+import { mergeOptionValues } from "../core/text/cli-options.ts";
 
 /** Wrong words: told with exit status 2. */
 export class WrongWords extends Error {

@@ -1,5 +1,5 @@
 // What people type for which verb, where several have the same word.
-import type { AnyAction } from "../core/action.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
 
 /** Verbs on the same things, under the title that people read over them. */
 export interface VerbGroup {

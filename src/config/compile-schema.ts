@@ -1,6 +1,6 @@
 // A schema of ours as ajv's function.
 import { Ajv2020, type Options, type ValidateFunction } from "ajv/dist/2020.js";
-import type { Schema } from "../core/settings.ts";
+import type { Schema } from "../core/config/settings.ts";
 import { linearRegExp } from "./linear-reg-exp.ts";
 import { sharedSchema } from "./shared-schema.ts";
 

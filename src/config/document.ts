@@ -1,9 +1,9 @@
 // The configuration's YAML text: parsed strictly, with the line of every path.
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
-import type { Json } from "../core/json.ts";
-import { withoutSecretsOf } from "../core/secrets.ts";
-import { type NoText, writtenText } from "../core/written.ts";
-import { causeNear, type Found } from "../core/yaml-causes.ts";
+import type { Json } from "../core/json/json.ts";
+import { withoutSecretsOf } from "../core/secrets/secrets.ts";
+import { type NoText, writtenText } from "../core/text/written.ts";
+import { causeNear, type Found } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
 
 export interface ConfigDocument {

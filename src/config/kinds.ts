@@ -1,11 +1,11 @@
 // Kinds of values that several sections have, and checks that they share.
 import { asClusterName, asGroupName, type GroupName } from "../core/ids.ts";
-import { isJsonObject, textAt } from "../core/json.ts";
+import { isJsonObject, textAt } from "../core/json/json.ts";
 import { assurances } from "../core/person.ts";
-import type { ReasonRule, WeeklyWindow } from "../core/policy.ts";
-import * as s from "../core/settings.ts";
-import { weekdayNumber, weekdays } from "../core/weekdays.ts";
-import { isZone } from "../core/zone.ts";
+import type { ReasonRule, WeeklyWindow } from "../core/policy/policy.ts";
+import * as s from "../core/config/settings.ts";
+import { weekdayNumber, weekdays } from "../core/time/weekdays.ts";
+import { isZone } from "../core/time/zone.ts";
 import { isRealDay, isRealMoment, unless, unlessText } from "./checks.ts";
 
 const namePattern = { pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$", examples: ["platform"] };

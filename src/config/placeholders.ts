@@ -1,5 +1,5 @@
 // Faulty rules set aside, so that the rest of a policy is checked in the same go: all errors at once.
-import { isJsonObject, type Json, listAt, textAt } from "../core/json.ts";
+import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 import { type Problem, pathText } from "./problem.ts";
 
 /**

@@ -1,5 +1,5 @@
 // `runbooksFrom`: the files of a directory as further entries of `runbooks`, each with its own place in errors.
-import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json.ts";
+import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json/json.ts";
 import { type ConfigDocument, parseConfigText } from "./document.ts";
 import { type ConfigErrors, errorsAt, type Problem } from "./problem.ts";
 

@@ -4,7 +4,7 @@
 // bot in `configOf`. A section that is defined outside this folder, such as an outside system's, is a `Section`: whoever puts the
 // bot together hands it in with `LoadContext.sections`, and reads it with `sectionIn`.
 
-import * as s from "../core/settings.ts";
+import * as s from "../core/config/settings.ts";
 import { access } from "./sections/access.ts";
 import { accounts } from "./sections/accounts.ts";
 import { agents } from "./sections/agents.ts";

@@ -1,5 +1,5 @@
 // The same schema with what stands in it several times written once: a validator of it is compiled in a fraction of the time.
-import type { Schema } from "../core/settings.ts";
+import type { Schema } from "../core/config/settings.ts";
 
 /** Smaller ones are as well compiled where they stand. */
 const worthSharing = 60;

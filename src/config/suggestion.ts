@@ -1,6 +1,6 @@
 // What would be right in place of an unknown name, in words.
-import type { PolicyProblem } from "../core/config.ts";
-import { nearest } from "../core/nearest.ts";
+import type { PolicyProblem } from "../core/config/config.ts";
+import { nearest } from "../core/text/nearest.ts";
 import type { Path, Problem } from "./problem.ts";
 
 /** “did you mean X?”, or all that would be right when they are few. */

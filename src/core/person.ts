@@ -1,6 +1,6 @@
 // Who somebody is: a Slack account, the human behind it, and how sure we are.
-import type { Agent } from "./agent.ts";
-import type { Loan } from "./delegation.ts";
+import type { Agent } from "./records/agent.ts";
+import type { Loan } from "./records/delegation.ts";
 import type { GroupName, HumanId } from "./ids.ts";
 import { asHumanId } from "./ids.ts";
 

@@ -1,7 +1,7 @@
 // An audit record and its line for the audit channel, in one transaction.
-import type { AuditEvent, AuditRecord } from "../core/audit.ts";
+import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
 import type { Tx } from "../core/ports/store.ts";
-import { redactJson } from "../core/secrets.ts";
+import { redactJson } from "../core/secrets/secrets.ts";
 import { auditLine } from "./render/audit-line.ts";
 
 /** The record is the truth, the post its copy; neither holds what has the shape of a secret. Lines of one request form a thread under the first of them. */

@@ -1,14 +1,14 @@
 // Who asks a command, where and how, as verbs are told it.
 
-import type { Asking } from "../core/action.ts";
-import { escapedText } from "../core/command-text.ts";
+import type { Asking } from "../core/verbs/action.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
 import type { Person } from "../core/person.ts";
 import type { Channel } from "../core/ports/people.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { Deps } from "./deps.ts";
-import { incidentForCommand, type OfChannel } from "./incident-record/of-channel.ts";
-import { isAnsweredToAll } from "./incident-record/of-queries.ts";
+import { incidentForCommand, type OfChannel } from "./privacy/channel-incident.ts";
+import { isAnsweredToAll } from "../features/incidents/record/of-queries.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parse.ts";
 import { privateRefusal } from "./privacy/words.ts";

@@ -1,12 +1,12 @@
 // What dispatch is made of: the ports it works through, handed in by main.
 
-import type { TemporaryThing } from "../core/access.ts";
-import type { ClusterConfig, Config } from "../core/config.ts";
+import type { TemporaryThing } from "../core/records/access.ts";
+import type { ClusterConfig, Config } from "../core/config/config.ts";
 import type { RandomBytes } from "../core/ids.ts";
-import type { Message } from "../core/message.ts";
+import type { Message } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
-import type { PlannedSetting } from "../core/plan.ts";
-import type { Policy, StepUp } from "../core/policy.ts";
+import type { PlannedSetting } from "../core/records/plan.ts";
+import type { Policy, StepUp } from "../core/policy/policy.ts";
 import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { ClusterNames, Clusters } from "../core/ports/clusters.ts";
@@ -27,7 +27,7 @@ import type { Store } from "../core/ports/store.ts";
 import type { VoteInput } from "../core/ports/surface.ts";
 import type { Systems } from "../core/ports/systems.ts";
 import type { Refusal } from "../core/refusal.ts";
-import type { Request } from "../core/request.ts";
+import type { Request } from "../core/records/request.ts";
 import type { Verbs } from "./parse/parse.ts";
 import type { LinkTo } from "./render/digest.ts";
 

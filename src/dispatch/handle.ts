@@ -1,20 +1,20 @@
 // One command from its text to its answer: who is it, what is meant, may they, then read or ask.
 
-import { decidePolicy } from "../approvals/policy.ts";
-import type { Asking, OwnForm } from "../core/action.ts";
-import { credentialRefusal } from "../core/credentials.ts";
+import { decidePolicy } from "../approvals/policy/policy.ts";
+import type { Asking, OwnForm } from "../core/verbs/action.ts";
+import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { Person } from "../core/person.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { askingOf } from "./asking.ts";
 import { change } from "./change.ts";
-import { rememberNow } from "./checks/remember.ts";
+import { rememberNow } from "../features/checks/remember.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { whyNeverLet } from "./decide/never-let.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
 import type { Executing } from "./execute/executing.ts";
-import { asFinding, noteQuery } from "./incident-record/of-queries.ts";
+import { asFinding, noteQuery } from "../features/incidents/record/of-queries.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import { manifestForm } from "./parse/forms.ts";

@@ -1,6 +1,6 @@
 // While a new version is rolled out, replicas of two versions share one store: each takes only what it knows.
-import { verbOf } from "../commands/runbooks/parts/step-verbs.ts";
-import type { Request } from "../core/request.ts";
+import { verbOf } from "../features/runbooks/model/step-verbs.ts";
+import type { Request } from "../core/records/request.ts";
 import type { Deps } from "./deps.ts";
 
 /** What a newer version planned is that version's to carry out; null where this one knows it. */

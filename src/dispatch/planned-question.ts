@@ -1,8 +1,8 @@
 // `can-i` about one object: the command is planned, so the answer is the one that the command would get.
-import type { Asking } from "../core/action.ts";
+import type { Asking } from "../core/verbs/action.ts";
 import { newRequestId } from "../core/ids.ts";
-import { exactName } from "../core/kube.ts";
-import type { Question } from "../core/policy.ts";
+import { exactName } from "../core/kube/kube.ts";
+import type { Question } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import type { Wondered } from "../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";

@@ -1,10 +1,10 @@
 // A command that only reads: the policy is asked about what it looks at, then it is answered.
 
-import { decidePolicy } from "../approvals/policy.ts";
-import type { SystemPlace } from "../core/action.ts";
-import { fullName } from "../core/kube.ts";
-import type { Message } from "../core/message.ts";
-import type { Target } from "../core/params.ts";
+import { decidePolicy } from "../approvals/policy/policy.ts";
+import type { SystemPlace } from "../core/verbs/action.ts";
+import { fullName } from "../core/kube/kube.ts";
+import type { Message } from "../core/messages/message.ts";
+import type { Target } from "../core/verbs/params.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { isRefusal } from "../core/refusal.ts";
 import type { Denial } from "./decide/denied.ts";

@@ -1,7 +1,7 @@
 // A refused command: its answer, and its audit record.
-import { recordedQuestion } from "../approvals/recorded-question.ts";
+import { recordedQuestion } from "../approvals/simulate/recorded-question.ts";
 import type { Person } from "../core/person.ts";
-import type { Question } from "../core/policy.ts";
+import type { Question } from "../core/policy/policy.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { append } from "./append.ts";

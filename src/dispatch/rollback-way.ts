@@ -1,12 +1,12 @@
 // A typed `rollback` goes through the workload's owner where that works. The request is then one of the owner's verb, with that verb's rights.
 
 import { placesOfChange } from "../changes/object-places.ts";
-import { provenOwner } from "../commands/gitops/parts/owners.ts";
-import { readLive } from "../commands/parts/live.ts";
-import { releaseIn } from "../core/helm.ts";
-import type { ObjectRef } from "../core/kube.ts";
-import { target } from "../core/params.ts";
-import type { Plan } from "../core/plan.ts";
+import { provenOwner } from "../kubernetes/live/owners.ts";
+import { readLive } from "../kubernetes/live/live.ts";
+import { releaseIn } from "../core/records/helm.ts";
+import type { ObjectRef } from "../core/kube/kube.ts";
+import { target } from "../core/verbs/params.ts";
+import type { Plan } from "../core/records/plan.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";

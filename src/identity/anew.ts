@@ -1,5 +1,5 @@
 // What to do in Slack when a sign-in is over, by what it was for.
-import type { SignInPurpose } from "../core/sign-in.ts";
+import type { SignInPurpose } from "../core/records/sign-in.ts";
 
 /** How to come by another link. */
 export function anewWords(purpose: SignInPurpose): string {

@@ -1,7 +1,7 @@
 // Every link there is or was, in memory: who an account is must be known at once, and while the disk is gone too.
 import type { HumanId } from "../core/ids.ts";
 import { humanOf, type SlackAccount, type Subject } from "../core/person.ts";
-import type { AccountLink } from "../core/sign-in.ts";
+import type { AccountLink } from "../core/records/sign-in.ts";
 
 /**
  * A copy of the store's links: whoever commits a change to one calls `keep` right after, before anything else is awaited. What

@@ -2,7 +2,7 @@
 import type { Link, SlackAccount } from "../core/person.ts";
 import type { Authentication } from "../core/ports/identity-provider.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import type { AccountLink } from "../core/sign-in.ts";
+import type { AccountLink } from "../core/records/sign-in.ts";
 
 export interface LinkFacts {
   /** For a link that has to be made. */

@@ -1,6 +1,6 @@
 // The outside systems that the bot knows: a folder each, and a line here.
 
-import { serviceSection } from "../statements/section.ts";
+import { serviceSection } from "../core/config/approval-service.ts";
 import { alertmanager } from "./alertmanager/index.ts";
 import { dataos, dataosResources } from "./dataos/index.ts";
 import { elasticsearch } from "./elasticsearch/index.ts";

@@ -1,5 +1,5 @@
 // The addresses and ports that the API server picks for a Service. A dry run gets other ones than the write.
-import { at, type Json, type JsonObject, listAt, mapAt } from "../core/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
 
 /** The Service with one word in place of each picked value. A value that one of `given` holds was not picked. */
 export function withoutAllocated(service: JsonObject | null, given: readonly Json[]): JsonObject | null {

@@ -1,5 +1,5 @@
 // Where a Rollout of Argo Rollouts stands: its revision, step, weight and analyses.
-import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 
 export const rolloutResource = "rollouts.argoproj.io";
 export const rolloutRevision = "rollout.argoproj.io/revision";

@@ -1,5 +1,5 @@
 // What cert-manager's Certificates say, and from when the end of a certificate is worth a warning.
-import { type Json, listAt, textAt } from "../core/json.ts";
+import { type Json, listAt, textAt } from "../core/json/json.ts";
 
 export const certificateKind = "certificates.cert-manager.io";
 export const tlsSecrets = "type=kubernetes.io/tls";

@@ -1,6 +1,6 @@
 // Objects whose work has an end, and whether it has come: Jobs, backups, restores, a new database.
-import { type JsonObject, listAt, numberAt, textAt } from "../core/json.ts";
-import type { Kind } from "../core/kube.ts";
+import { type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
+import type { Kind } from "../core/kube/kube.ts";
 import { type JobStatus, jobStatus } from "./job-status.ts";
 
 type Judge = (object: JsonObject) => JobStatus;

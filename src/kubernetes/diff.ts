@@ -1,7 +1,7 @@
 // The differences of two meanings, path by path as people name fields.
-import { canonicalJson } from "../core/digest.ts";
-import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
-import { visible } from "../core/visible.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
+import { visible } from "../core/text/visible.ts";
 
 export interface FieldDifference {
   /** `spec.template.spec.containers[app].image`, unseen characters as escapes. */

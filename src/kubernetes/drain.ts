@@ -1,5 +1,5 @@
 // Which pods a drain evicts: kubectl's filters in kubectl's order (kubectl pkg/drain/filters.go).
-import { at, type JsonObject, listAt, textAt } from "../core/json.ts";
+import { at, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 
 /** How long an eviction that a disruption budget blocks is tried again. */
 export const evictionWithinMs = 10 * 60_000;

@@ -1,5 +1,5 @@
 // Where a live object differs from its manifest. Only declared fields count, since servers and controllers add others.
-import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { quantity } from "./quantity.ts";
 
 /** Paths such as `spec.template.spec.containers[app].image`. They name only what the live object has: a lost field shows as its parent. */

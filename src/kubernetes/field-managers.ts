@@ -1,6 +1,6 @@
 // Who declared an object's fields before, as `kubectl apply --server-side` takes it over (client-go util/csaupgrade).
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json.ts";
-import { fieldManager } from "../core/kube.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { fieldManager } from "../core/kube/kube.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { type Fields, owns, union, withoutGivenUp } from "./owned-fields.ts";
 

@@ -1,8 +1,8 @@
 // Fields as the API server names them in conflicts, `.spec.containers[name="app"].image`, found in an object.
 
-import { canonicalJson } from "../core/digest.ts";
-import { at, isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
-import { tryJson } from "../core/read-json.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
 
 export type Steps = readonly (string | number)[];
 

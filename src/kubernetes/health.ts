@@ -1,5 +1,5 @@
 // How a workload and a pod are, read from their status.
-import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json.ts";
+import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 import type { WorkloadHealth } from "../core/ports/clusters.ts";
 import { imagesOf } from "./history.ts";
 import { rolloutStatus } from "./rollout-status.ts";

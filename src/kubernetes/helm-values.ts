@@ -1,5 +1,5 @@
 // The values of a Helm release: how they are merged.
-import { at, isJsonObject, type Json, type JsonObject } from "../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 
 /** Maps are merged, and everything else is replaced. */
 export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {

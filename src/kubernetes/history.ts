@@ -1,6 +1,6 @@
 // The revisions of a workload and which of them an undo goes to, as kubectl rollout history and undo read them.
-import { canonicalJson } from "../core/digest.ts";
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { lastAppliedAnnotation, meaningOf } from "./normalise.ts";
 

@@ -1,5 +1,5 @@
 // Finds the container images that an object names, in pod templates and in custom resources.
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 
 /** As they are typed after `set image`: `NAME=IMAGE`, with `*` where no container is named. */
 export function imagesIn(object: JsonObject): readonly string[] {

@@ -1,5 +1,5 @@
 // Whether a Job has ended, by its conditions.
-import { type JsonObject, listAt, numberAt, textAt } from "../core/json.ts";
+import { type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
 export interface JobStatus {
   readonly kind: "running" | "succeeded" | "failed";

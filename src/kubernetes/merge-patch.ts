@@ -1,6 +1,6 @@
 // The JSON merge patch (RFC 7396) that makes one value of another.
-import { canonicalJson } from "../core/digest.ts";
-import { isJsonObject, type Json, type JsonObject } from "../core/json.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 
 /** Lists are replaced whole, as the format has it. */
 export function mergePatchOf(before: JsonObject, after: JsonObject): JsonObject {

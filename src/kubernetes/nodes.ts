@@ -1,6 +1,6 @@
 // What a node's own fields say about it.
-import { at, type JsonObject, listAt, mapAt, textAt } from "../core/json.ts";
-import type { KubeObject } from "../core/kube.ts";
+import { at, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import type { KubeObject } from "../core/kube/kube.ts";
 
 export function isNodeReady(node: KubeObject): boolean {
   return listAt(node, "status", "conditions").some(

@@ -1,8 +1,8 @@
 // What an object means: the object without what the server counts, dates or writes about it.
-import { canonicalJson } from "../core/digest.ts";
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json.ts";
-import { requestAnnotation } from "../core/kube.ts";
-import type { ObjectChange } from "../core/plan.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
+import { requestAnnotation } from "../core/kube/kube.ts";
+import type { ObjectChange } from "../core/records/plan.ts";
 
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 

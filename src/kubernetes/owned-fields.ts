@@ -1,8 +1,8 @@
 // The paths of metadata.managedFields (FieldsV1), and what an object is without those that nobody owns any more.
 
-import { canonicalJson } from "../core/digest.ts";
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json.ts";
-import { tryJson } from "../core/read-json.ts";
+import { canonicalJson } from "../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
 
 /**
  * FieldsV1: path elements such as `f:image`, `k:{"name":"app"}` and `v:"finalizer"`, each with what is owned below it; `.` is the

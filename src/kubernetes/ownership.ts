@@ -1,8 +1,8 @@
 // Who else has a word about an object: GitOps, Helm, kubectl apply, an autoscaler, a disruption budget.
 
-import { at, type JsonObject, mapAt, numberAt, textAt } from "../core/json.ts";
-import { tryJson } from "../core/read-json.ts";
-import type { RiskFact } from "../core/risk.ts";
+import { at, type JsonObject, mapAt, numberAt, textAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
+import type { RiskFact } from "../core/policy/risk.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { selectorMatches } from "./selector.ts";
 

@@ -1,5 +1,5 @@
 // How a workload's pods are called, also those that are gone.
-import type { Locator } from "../core/kube.ts";
+import type { Locator } from "../core/kube/kube.ts";
 
 /** The characters of generated names (apimachinery pkg/util/rand). */
 const random = "[bcdfghjklmnpqrstvwxz2456789]";

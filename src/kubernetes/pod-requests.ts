@@ -1,5 +1,5 @@
 // What a pod requests of its node, as the scheduler counts it (kubernetes component-helpers/resource/helpers.go, PodRequests).
-import { at, type Json, type JsonObject, listAt } from "../core/json.ts";
+import { at, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { quantity } from "./quantity.ts";
 
 /** Containers together, or the largest init container with the sidecars before it, whichever is more; and the overhead. */

@@ -1,5 +1,5 @@
 // What is wrong with a pod, in the words that kubectl get pods shows.
-import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json.ts";
+import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
 export interface PodState {
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed" | "Unknown";

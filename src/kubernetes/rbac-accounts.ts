@@ -1,6 +1,6 @@
 // What the bot needs in a cluster to act as the accounts of its configuration.
-import type { AccountConfig, Config } from "../core/config.ts";
-import type { JsonObject } from "../core/json.ts";
+import type { AccountConfig, Config } from "../core/config/config.ts";
+import type { JsonObject } from "../core/json/json.ts";
 import { type BotAccount, impersonating, reviewRule, subjectOf } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding } from "./rbac-objects.ts";
 

@@ -1,5 +1,5 @@
 // RBAC objects as data: roles and bindings, each where its rules are to hold and nowhere else.
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json/json.ts";
 
 export const rbac = "rbac.authorization.k8s.io";
 

@@ -1,6 +1,6 @@
 // Tags the secrets on both sides of a difference when it is shown. What is stored, digested and sent stays exact.
 import { randomBytes } from "node:crypto";
-import type { Json, JsonObject } from "../core/json.ts";
+import type { Json, JsonObject } from "../core/json/json.ts";
 import { tagFields, tagSecret } from "./redact.ts";
 
 /** A process has one, so that no code can show a difference without it. It is random until the bot sets its own. */

@@ -1,5 +1,5 @@
 // What is known from Secrets, and copies of manifests, out of everything that is shown together with them.
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { isTag, tagOf } from "./redact.ts";
 import { isManifestText, isSecretText, layersOf } from "./redact-copies.ts";
 import { type Found, SecretSearch } from "./redact-search.ts";

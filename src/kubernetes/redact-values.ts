@@ -1,8 +1,8 @@
 // The values that Secrets hold: of an object, and of the copies of Secrets within any object.
 
-import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
-import { tryJson } from "../core/read-json.ts";
-import { isSecretName } from "../core/secret-names.ts";
+import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
+import { isSecretName } from "../core/secrets/secret-names.ts";
 import { isTag } from "./redact.ts";
 import { isSecretText, layersOf } from "./redact-copies.ts";
 

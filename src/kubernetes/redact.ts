@@ -1,7 +1,7 @@
 // Secrets out of objects before anybody sees them: values become tags that still tell changed from unchanged.
 import { createHmac } from "node:crypto";
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json.ts";
-import { maskFields } from "../core/secret-fields.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { maskFields } from "../core/secrets/secret-fields.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 
 /** `*** (4f1c09ab27de)`: the same value in the same field under the same key has the same tag, and nothing else is told. */

@@ -1,5 +1,5 @@
 // Where a rollout stands, by the conditions and in the sentences of kubectl rollout status.
-import { at, type JsonObject, listAt, numberAt, textAt } from "../core/json.ts";
+import { at, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
 export interface RolloutStatus {
   readonly kind: "progressing" | "done" | "failed" | "unsupported";

@@ -1,5 +1,5 @@
 // Label selectors as objects carry them: does a set of labels match?
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 
 /**
  * metav1.LabelSelector (apimachinery pkg/apis/meta/v1/helpers.go): absent matches nothing, empty matches everything, all parts

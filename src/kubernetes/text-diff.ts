@@ -1,6 +1,6 @@
 // Two objects as YAML, and the lines that differ, for people to read as an attachment.
 import { createTwoFilesPatch } from "diff";
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json/json.ts";
 import { redactSide } from "./redact-diff.ts";
 import { exactYaml } from "./yaml-text.ts";
 

@@ -1,7 +1,7 @@
 // Which versions run where, where they differ, and which moved between two readings.
 
-import { listAt, mapAt, numberAt, textAt } from "../core/json.ts";
-import type { KubeObject } from "../core/kube.ts";
+import { listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
+import type { KubeObject } from "../core/kube/kube.ts";
 import { shortImage } from "./images.ts";
 
 export type Running = {

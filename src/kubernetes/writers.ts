@@ -1,6 +1,6 @@
 // Who wrote an object and when, as its managed fields tell.
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json.ts";
-import { requestAnnotation } from "../core/kube.ts";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { requestAnnotation } from "../core/kube/kube.ts";
 import { annotationManager } from "./field-managers.ts";
 
 const secondsAt = (value: Json, ...path: readonly string[]): number =>

@@ -1,7 +1,7 @@
 // An object as YAML for people to read and compare; never parsed again and never sent.
-import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json.ts";
-import { maskFields } from "../core/secret-fields.ts";
-import { visible, visibleLines } from "../core/visible.ts";
+import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
+import { maskFields } from "../core/secrets/secret-fields.ts";
+import { visible, visibleLines } from "../core/text/visible.ts";
 
 // A scalar that every YAML reads as this very string, so that it needs no quotes.
 const plain = /^(?!.*: )[A-Za-z_/][A-Za-z0-9_./@:%+-]*(?: [A-Za-z0-9_./@:%+()-]+)*$/;

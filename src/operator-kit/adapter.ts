@@ -1,5 +1,5 @@
 // An operator for a known platform, as `countersign operator` runs it.
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json/json.ts";
 import type { Operator } from "./operator.ts";
 
 export interface Adapter {

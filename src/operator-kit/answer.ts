@@ -1,5 +1,5 @@
 // An operator's answers to the bot's two queries.
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json/json.ts";
 import { needsWork, type Serving } from "./advance.ts";
 import type { Kept } from "./kept.ts";
 import { isName, type Place, type Row, type State } from "./protocol.ts";

@@ -1,12 +1,12 @@
 // `countersign/operator-kit`: all that the author of an operator imports.
-import { systemClock } from "../clock.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import type { BrokerAddress } from "../core/ports/broker.ts";
 import type { Log } from "../core/ports/log.ts";
 import { openNats } from "../integrations/nats/broker.ts";
 import type { Operator } from "./operator.ts";
 import { type Served, serveOn } from "./serve.ts";
 
-export type { Json, JsonObject } from "../core/json.ts";
+export type { Json, JsonObject } from "../core/json/json.ts";
 export { manifestOf } from "./manifest.ts";
 export type * from "./operator.ts";
 export type { Served };

@@ -1,5 +1,5 @@
 // The names that an operator of the kit has in NATS, and the manifest that registers it under them.
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json/json.ts";
 import type { Operator } from "./operator.ts";
 import { isName } from "./protocol.ts";
 

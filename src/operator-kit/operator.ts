@@ -1,5 +1,5 @@
 // What an operator is: three functions for each type of resource. The kit does the rest.
-import type { JsonObject } from "../core/json.ts";
+import type { JsonObject } from "../core/json/json.ts";
 
 export interface Resource {
   readonly workspace: string;

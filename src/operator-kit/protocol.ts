@@ -1,7 +1,7 @@
 // What bot and operator say to each other, version 1. docs/integrations/operator-kit.md describes it for operators in other languages.
 
-import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json.ts";
-import { tryJson } from "../core/read-json.ts";
+import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
 import { runtimes } from "./operator.ts";
 
 export const protocol = "countersign.operator/v1";

@@ -1,5 +1,5 @@
 // The audit log's rows: appended under a compare-and-set of the head's own row, and changed only by pruning.
-import type { AuditEvent, AuditFilter, AuditRecord } from "../core/audit.ts";
+import type { AuditEvent, AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import type { AuditReads, StoredLine } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
 import type { Statement } from "./messages.ts";

@@ -1,7 +1,7 @@
 // What each digest of checks has reported, one row a digest; and the last validations of each dataset, one row a dataset.
 
-import { type CheckMemory, rememberedForMs } from "../core/check-memory.ts";
-import type { QualityHistory } from "../core/quality.ts";
+import { type CheckMemory, rememberedForMs } from "../core/records/check-memory.ts";
+import type { QualityHistory } from "../core/records/quality.ts";
 import type { Database } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 

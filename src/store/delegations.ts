@@ -1,5 +1,5 @@
 // Delegations as rows: made once, ended once.
-import type { Delegation } from "../core/delegation.ts";
+import type { Delegation } from "../core/records/delegation.ts";
 import type { DelegationId } from "../core/ids.ts";
 import type { DelegationReads } from "../core/ports/store.ts";
 import { type Database, statementOf } from "./dialect.ts";

@@ -1,5 +1,5 @@
 // Grants as rows: the JSON document, and columns for what is searched by.
-import type { Grant } from "../core/access.ts";
+import type { Grant } from "../core/records/access.ts";
 import type { GrantReads } from "../core/ports/store.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Tables } from "./tables.ts";

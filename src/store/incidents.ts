@@ -1,8 +1,8 @@
 // Incidents, their timelines and their alerts as rows.
 
-import { fingerprintOf } from "../core/alert.ts";
+import { fingerprintOf } from "../core/records/alert.ts";
 import type { RequestId } from "../core/ids.ts";
-import type { Incident, TimelineEntry } from "../core/incident.ts";
+import type { Incident, TimelineEntry } from "../core/records/incident.ts";
 import type { IncidentReads, KnownAlert } from "../core/ports/incidents.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { bodies } from "./bodies.ts";

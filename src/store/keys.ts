@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RandomBytes } from "../core/ids.ts";
-import { keptOnce } from "../files/kept-once.ts";
+import { keptOnce } from "../core/files/kept-once.ts";
 
 const keyBytes = 32;
 

@@ -2,7 +2,7 @@
 
 import { type RawBuilder, sql } from "kysely";
 import type { LeftoverReads, Leftovers } from "../core/ports/pruning.ts";
-import type { AccountLink } from "../core/sign-in.ts";
+import type { AccountLink } from "../core/records/sign-in.ts";
 import { countChange } from "./changes.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { digestedOf } from "./digests.ts";

@@ -1,6 +1,6 @@
 // Links of accounts to subjects as rows: unique among those that have not ended, which the database itself holds.
 import type { LinkReads } from "../core/ports/store.ts";
-import type { AccountLink } from "../core/sign-in.ts";
+import type { AccountLink } from "../core/records/sign-in.ts";
 import { countChange } from "./changes.ts";
 import type { Database } from "./dialect.ts";
 import type { LinkRow } from "./tables.ts";

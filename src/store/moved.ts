@@ -2,7 +2,7 @@
 import { closeSync, existsSync, fsyncSync, openSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { keptOnce } from "../files/kept-once.ts";
+import { keptOnce } from "../core/files/kept-once.ts";
 import { hasStore, storedHead } from "./at-rest.ts";
 
 const markName = "store.moved";

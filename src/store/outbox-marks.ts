@@ -1,5 +1,5 @@
 // What became of a message in hand: claimed, sent, put off or given up.
-import type { SentMessage } from "../core/outbox.ts";
+import type { SentMessage } from "../core/records/outbox.ts";
 import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Statement } from "./messages.ts";

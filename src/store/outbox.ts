@@ -1,6 +1,6 @@
 // Messages on their way to Slack: put with what causes them, sent later, remembered by key.
 import { type RawBuilder, sql } from "kysely";
-import type { OutboxMessage, OutboxRow } from "../core/outbox.ts";
+import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
 import { outboxMarks } from "./outbox-marks.ts";

@@ -1,12 +1,12 @@
 // Requests as rows: the JSON document, and columns for what is searched by.
 
-import { proposalsOf } from "../core/agent.ts";
-import { fullName } from "../core/kube.ts";
-import { asRead, asStored, type StoredPlan } from "../core/membership.ts";
-import { changedObjects, effectChanges } from "../core/plan.ts";
+import { proposalsOf } from "../core/records/agent.ts";
+import { fullName } from "../core/kube/kube.ts";
+import { asRead, asStored, type StoredPlan } from "../core/records/membership.ts";
+import { changedObjects, effectChanges } from "../core/records/plan.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
-import { openStates, type Request, type RequestState } from "../core/request.ts";
-import { statementIn } from "../core/statement.ts";
+import { openStates, type Request, type RequestState } from "../core/records/request.ts";
+import { statementIn } from "../core/records/statement.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
 import { type Sealer, seal, unseal } from "./sealing.ts";

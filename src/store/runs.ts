@@ -2,7 +2,7 @@
 
 import type { RunReads, ScheduleReads } from "../core/ports/procedures.ts";
 import type { Tx } from "../core/ports/store.ts";
-import type { Run, Schedule } from "../core/run.ts";
+import type { Run, Schedule } from "../core/records/run.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";

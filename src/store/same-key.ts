@@ -10,7 +10,7 @@ import {
   mustHaveKeys,
   putBackText,
   unfitText,
-} from "../files/lost-keys.ts";
+} from "../core/files/lost-keys.ts";
 import { tokenOf } from "./grant-tokens.ts";
 import { requestsKey } from "./keys.ts";
 import type { Statement, StatementResult } from "./messages.ts";

@@ -1,9 +1,9 @@
 // What of a sensitive request is stored encrypted, and erased once it is over and nothing is to follow.
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { RandomBytes } from "../core/ids.ts";
-import type { Json } from "../core/json.ts";
-import type { EffectChange, Invocation, PlannedChange, PreviewedChange, Shown, Undo } from "../core/plan.ts";
-import { awaitsFollowUp, isOver, type Request } from "../core/request.ts";
+import type { Json } from "../core/json/json.ts";
+import type { EffectChange, Invocation, PlannedChange, PreviewedChange, Shown, Undo } from "../core/records/plan.ts";
+import { awaitsFollowUp, isOver, type Request } from "../core/records/request.ts";
 
 /** What leaves the request's JSON when its plan is sensitive. */
 interface Secrets {

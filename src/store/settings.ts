@@ -1,5 +1,5 @@
 // The bot's own few settings, by name.
-import type { Json } from "../core/json.ts";
+import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
 import { countChange } from "./changes.ts";
 import { type Database, statementOf } from "./dialect.ts";

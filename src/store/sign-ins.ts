@@ -1,7 +1,7 @@
 // Sign-ins under way as rows: found by the hash of what the browser holds, their secrets sealed, gone an hour after their end.
 import { createHash } from "node:crypto";
 import type { SignInReads } from "../core/ports/store.ts";
-import type { HalfSignIn, SignIn } from "../core/sign-in.ts";
+import type { HalfSignIn, SignIn } from "../core/records/sign-in.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { openHex, type Sealer, sealHex } from "./sealing.ts";
 import type { Transaction } from "./under-way.ts";

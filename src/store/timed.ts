@@ -1,6 +1,6 @@
 // Timed changes whose end is still to come, one row each.
 
-import type { TimedChange, TimedReads, TimedWrites } from "../core/timed.ts";
+import type { TimedChange, TimedReads, TimedWrites } from "../core/records/timed.ts";
 import type { Database } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 

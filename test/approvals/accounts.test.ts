@@ -1,9 +1,9 @@
 // An account reads what a rule lets it read, and nothing else is ever its own.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { step } from "../../src/approvals/life.ts";
-import { openRequest } from "../../src/approvals/open-request.ts";
-import { readPerson } from "../../src/commands/access/parts/grantee.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { readPerson } from "../../src/features/access/model/grantee.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { accountPerson } from "../../src/core/account.ts";
 import { isRefusal } from "../../src/core/refusal.ts";

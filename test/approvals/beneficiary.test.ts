@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { explain } from "../../src/approvals/explain.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import { questionOf } from "../../src/approvals/question.ts";
-import { restrictingGroups } from "../../src/approvals/restricting.ts";
+import { explain } from "../../src/approvals/policy/explain.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { questionOf } from "../../src/approvals/policy/question.ts";
+import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Asker, Match, Rule } from "../../src/core/policy.ts";
+import type { Asker, Match, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, start, votes } from "./make.ts";
 
 const person = (userId: string, groups: readonly string[] = [], more: Partial<Asker> = {}): Asker => ({

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { windowsOf } from "../../src/approvals/calendar-windows.ts";
-import { isOnCalendar } from "../../src/approvals/freeze.ts";
-import { timesOf, windowsToCome, zoneOf } from "../../src/approvals/freeze-times.ts";
+import { windowsOf } from "../../src/approvals/freezes/calendar-windows.ts";
+import { isOnCalendar } from "../../src/approvals/freezes/freeze.ts";
+import { timesOf, windowsToCome, zoneOf } from "../../src/approvals/freezes/freeze-times.ts";
 
 const day = 86_400_000;
 const first = Date.parse("2026-10-20T00:00:00Z");

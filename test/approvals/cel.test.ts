@@ -6,11 +6,11 @@ import { alwaysGives } from "../../src/approvals/cel/constant.ts";
 import { readExpression } from "../../src/approvals/cel/expression.ts";
 import { groupsAskedIn } from "../../src/approvals/cel/groups.ts";
 import { typeCheck } from "../../src/approvals/cel/type-check.ts";
-import { ifConditions } from "../../src/approvals/match-if.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import { restrictingGroups } from "../../src/approvals/restricting.ts";
+import { ifConditions } from "../../src/approvals/policy/match-if.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Question } from "../../src/core/policy.ts";
+import type { Question } from "../../src/core/policy/policy.ts";
 import { ownWorkMs } from "../support/own-work.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 

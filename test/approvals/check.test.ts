@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { checkPolicy } from "../../src/approvals/check.ts";
-import { needProblems } from "../../src/approvals/check-need.ts";
-import { pairProblems } from "../../src/approvals/check-pairs.ts";
-import { neverReached } from "../../src/approvals/check-reach.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
+import { needProblems } from "../../src/approvals/lint/need.ts";
+import { pairProblems } from "../../src/approvals/lint/pairs.ts";
+import { neverReached } from "../../src/approvals/lint/reach.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asClusterName, asGroupName } from "../../src/core/ids.ts";
-import type { Match, Rule } from "../../src/core/policy.ts";
+import type { Match, Rule } from "../../src/core/policy/policy.ts";
 import { makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
 const someVerbs = fc.constantFrom<readonly string[]>([], ["scale"], ["scale", "apply"], ["s*"], ["*"]);

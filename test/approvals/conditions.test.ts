@@ -1,11 +1,11 @@
 // Conditions on who, when and how much; what cannot be known restricts and never lets.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { explain } from "../../src/approvals/explain.ts";
-import { mayEver } from "../../src/approvals/may-ever.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { explain } from "../../src/approvals/policy/explain.ts";
+import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Decision, Match, Question, Rule } from "../../src/core/policy.ts";
+import type { Decision, Match, Question, Rule } from "../../src/core/policy/policy.ts";
 import {
   makeMatch,
   makePerson,

@@ -1,9 +1,9 @@
 // Rules could name dataos as an access target before it had verbs: they keep their meaning.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayEver } from "../../src/approvals/may-ever.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import type { Match, Rule } from "../../src/core/policy.ts";
+import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import type { Match, Rule } from "../../src/core/policy/policy.ts";
 import { makePerson, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const allow = { kind: "allow" } as const;

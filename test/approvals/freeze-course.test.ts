@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { courseOf } from "../../src/approvals/freeze-course.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import type { Freeze, Match } from "../../src/core/policy.ts";
+import { courseOf } from "../../src/approvals/freezes/freeze-course.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import type { Freeze, Match } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const zone = "Europe/Berlin";

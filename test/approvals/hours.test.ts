@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { isOpenAt, nextOpening, openingWords } from "../../src/approvals/hours.ts";
-import { step } from "../../src/approvals/life.ts";
-import { openRequest } from "../../src/approvals/open-request.ts";
-import type { WeeklyWindow } from "../../src/core/policy.ts";
+import { isOpenAt, nextOpening, openingWords } from "../../src/approvals/quorum/hours.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { codeOf, makeOpening, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import { ann, ballot, claim, context, everyone, pending } from "./scene.ts";

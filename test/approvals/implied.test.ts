@@ -1,8 +1,8 @@
 // What a plan does under other verbs' names, and what a read shows: these restrict, and never allow.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayBreak } from "../../src/approvals/break-glass.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { mayBreak } from "../../src/approvals/policy/break-glass.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { impliedByPlan } from "../../src/changes/implied.ts";
 import { imagesIn } from "../../src/kubernetes/images-in.ts";
 import {

@@ -1,19 +1,19 @@
 // Which incidents relax a rule and which restrict, from the stored incident to the decision.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { explain } from "../../src/approvals/explain.ts";
-import { step } from "../../src/approvals/life.ts";
-import { mayEver } from "../../src/approvals/may-ever.ts";
-import { neededWords } from "../../src/approvals/needed.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import { Replaying } from "../../src/approvals/replay.ts";
-import { type Incident, severities } from "../../src/core/incident.ts";
+import { explain } from "../../src/approvals/policy/explain.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { neededWords } from "../../src/approvals/quorum/needed.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { Replaying } from "../../src/approvals/simulate/replay.ts";
+import { type Incident, severities } from "../../src/core/records/incident.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
-import { askerOf, type Question, type Rule } from "../../src/core/policy.ts";
+import { askerOf, type Question, type Rule } from "../../src/core/policy/policy.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { type RequestedIn, withIncidents } from "../../src/dispatch/decide/with-incidents.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { bindToIncident, incidentGuard } from "../../src/dispatch/incident-record/bound.ts";
+import { bindToIncident, incidentGuard } from "../../src/features/incidents/record/bound.ts";
 import {
   makePerson,
   makePlace,

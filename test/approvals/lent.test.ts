@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { waitingFor } from "../../src/approvals/eligible.ts";
-import { type LifeContext, standingOf } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
-import { openRequest } from "../../src/approvals/open-request.ts";
-import { solve, type Voter } from "../../src/approvals/quorum.ts";
-import type { Loan } from "../../src/core/delegation.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { type LifeContext, standingOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import type { Loan } from "../../src/core/records/delegation.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
-import type { Need, Requirement } from "../../src/core/policy.ts";
-import { type Request, standingVotes } from "../../src/core/request.ts";
+import type { Need, Requirement } from "../../src/core/policy/policy.ts";
+import { type Request, standingVotes } from "../../src/core/records/request.ts";
 import { codeOf, makeOpening, makePerson, makeRequirement, nonceOf, ok, start, votes } from "./make.ts";
 
 const asker = makePerson("asker", ["platform"]);

@@ -1,14 +1,14 @@
 // The life of a request from its last check to its end, rule by rule.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Effect, standingOf } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
-import { digestOf } from "../../src/core/digest.ts";
+import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
-import type { Requirement } from "../../src/core/policy.ts";
-import type { Request } from "../../src/core/request.ts";
-import { isOver, standingVotes } from "../../src/core/request.ts";
+import type { Requirement } from "../../src/core/policy/policy.ts";
+import type { Request } from "../../src/core/records/request.ts";
+import { isOver, standingVotes } from "../../src/core/records/request.ts";
 import * as make from "./make.ts";
 import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import {

@@ -1,15 +1,15 @@
 // The life of a request until it starts, rule by rule.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { waitingFor } from "../../src/approvals/eligible.ts";
-import { type Effect, standingOf } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
-import { openRequest } from "../../src/approvals/open-request.ts";
-import { digestOf } from "../../src/core/digest.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { refOf } from "../../src/core/person.ts";
-import type { Need } from "../../src/core/policy.ts";
-import { type Request, standingVotes } from "../../src/core/request.ts";
+import type { Need } from "../../src/core/policy/policy.ts";
+import { type Request, standingVotes } from "../../src/core/records/request.ts";
 import { ownWorkMs } from "../support/own-work.ts";
 import * as make from "./make.ts";
 import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";

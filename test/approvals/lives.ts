@@ -1,15 +1,15 @@
 // Lives of requests by chance, played by the code and by a small model of it, which must agree at every step (F11).
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { LifeContext, LifeEvent, Standing } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
-import { quorumOf } from "../../src/approvals/who-counts.ts";
-import { digestOf } from "../../src/core/digest.ts";
+import type { LifeContext, LifeEvent, Standing } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { quorumOf } from "../../src/approvals/quorum/who-counts.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
-import type { Decision, StepUp } from "../../src/core/policy.ts";
+import type { Decision, StepUp } from "../../src/core/policy/policy.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
-import { isOver, type Request, type StepUpProof, standingGlass, standingVotes } from "../../src/core/request.ts";
+import { isOver, type Request, type StepUpProof, standingGlass, standingVotes } from "../../src/core/records/request.ts";
 import {
   makePerson,
   makePlan,

@@ -1,7 +1,7 @@
 // A second, small account of how a request lives, written without looking at the first: laws hold the two together.
 
-import type { Voter } from "../../src/approvals/quorum.ts";
-import type { Need } from "../../src/core/policy.ts";
+import type { Voter } from "../../src/approvals/quorum/quorum.ts";
+import type { Need } from "../../src/core/policy/policy.ts";
 
 /** Tries every way to give people to slots. */
 export function meets(need: Need, voters: readonly Voter[]): boolean {

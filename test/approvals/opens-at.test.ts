@@ -1,9 +1,9 @@
 // When what a window forbids would be let: hours, calendars and freezes, by the clock on the wall.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { momentOf } from "../../src/approvals/local-time.ts";
-import { opensAt, opensWords } from "../../src/approvals/opens-at.ts";
-import type { Freeze, Rule } from "../../src/core/policy.ts";
+import { momentOf } from "../../src/approvals/freezes/local-time.ts";
+import { opensAt, opensWords } from "../../src/approvals/policy/opens-at.ts";
+import type { Freeze, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
 const office = {

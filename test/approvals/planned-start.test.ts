@@ -1,11 +1,11 @@
 // What is approved for later starts then, and neither earlier nor much later.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import type { Effect } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
-import { openRequest } from "../../src/approvals/open-request.ts";
-import type { Requirement } from "../../src/core/policy.ts";
-import type { Request } from "../../src/core/request.ts";
+import type { Effect } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import type { Requirement } from "../../src/core/policy/policy.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import { codeOf, makeOpening, makePlan, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import { ann, ballot, claim, codes, context, everyone } from "./scene.ts";
 

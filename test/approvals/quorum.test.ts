@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { bothNeeds } from "../../src/approvals/both-needs.ts";
-import { canFill, couldEverMeet, countAlternatives, solve, type Voter } from "../../src/approvals/quorum.ts";
+import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
+import { canFill, couldEverMeet, countAlternatives, solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
-import type { Need } from "../../src/core/policy.ts";
+import type { Need } from "../../src/core/policy/policy.ts";
 import { votes } from "./make.ts";
 import { meets } from "./model.ts";
 

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { standingOf } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
-import { meetingEach, stricter } from "../../src/approvals/strictest.ts";
-import type { Requirement } from "../../src/core/policy.ts";
-import type { Request } from "../../src/core/request.ts";
+import { standingOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
+import { meetingEach, stricter } from "../../src/approvals/policy/strictest.ts";
+import type { Requirement } from "../../src/core/policy/policy.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import { runs } from "../support/property-runs.ts";
 import { makePerson, makeRequirement, minute, ok, opened, policyDigest, start, votes } from "./make.ts";
 import { type Cast, groups, isMet, requirement, world } from "./requirements.ts";

@@ -1,13 +1,13 @@
 // Replaying the record under another policy: what would have been decided otherwise, and what would have been weaker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { demandsOf } from "../../src/approvals/demands.ts";
-import { recordedQuestion } from "../../src/approvals/recorded-question.ts";
-import { Replaying } from "../../src/approvals/replay.ts";
-import type { AuditRecord } from "../../src/core/audit.ts";
+import { demandsOf } from "../../src/approvals/quorum/demands.ts";
+import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
+import { Replaying } from "../../src/approvals/simulate/replay.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { GroupConfig, Policy, Question, Requirement, Rule } from "../../src/core/policy.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { GroupConfig, Policy, Question, Requirement, Rule } from "../../src/core/policy/policy.ts";
 import { makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
 let seq = 0;

@@ -1,7 +1,7 @@
 // Which groups take something from their members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { restrictingGroups } from "../../src/approvals/restricting.ts";
+import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { makeMatch, makePolicy, makeRequirement, makeRule, start, votes } from "./make.ts";
 

@@ -1,9 +1,9 @@
 // One request and the people around it, at each point of its life.
-import type { Effect, LifeContext, LifeEvent } from "../../src/approvals/events.ts";
-import { step } from "../../src/approvals/life.ts";
+import type { Effect, LifeContext, LifeEvent } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
 import type { Person } from "../../src/core/person.ts";
-import type { Decision, Requirement } from "../../src/core/policy.ts";
-import type { Request } from "../../src/core/request.ts";
+import type { Decision, Requirement } from "../../src/core/policy/policy.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import * as make from "./make.ts";
 
 const { minute, start, ok, votes, makeRequirement } = make;

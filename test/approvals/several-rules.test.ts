@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { mapVotes } from "../../src/approvals/casting.ts";
-import { stricter } from "../../src/approvals/strictest.ts";
+import { mapVotes } from "../../src/approvals/quorum/casting.ts";
+import { stricter } from "../../src/approvals/policy/strictest.ts";
 import type { GroupName } from "../../src/core/ids.ts";
-import type { Requirement } from "../../src/core/policy.ts";
+import type { Requirement } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";
 import { makeRequirement, votes } from "./make.ts";
 import { answers, groups, isMet, requirement, world } from "./requirements.ts";

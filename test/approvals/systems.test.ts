@@ -1,10 +1,10 @@
 // Outside systems under rules: what came after a policy is open to nobody by it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { neverReached } from "../../src/approvals/check-reach.ts";
-import { mayEver } from "../../src/approvals/may-ever.ts";
-import { decidePolicy, freezes } from "../../src/approvals/policy.ts";
-import type { Match, Rule } from "../../src/core/policy.ts";
+import { neverReached } from "../../src/approvals/lint/reach.ts";
+import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { decidePolicy, freezes } from "../../src/approvals/policy/policy.ts";
+import type { Match, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePerson, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const allow = { kind: "allow" } as const;

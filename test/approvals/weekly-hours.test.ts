@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { isWithin, localTime, type Turn, turnOf } from "../../src/approvals/freeze.ts";
-import { timesOf } from "../../src/approvals/freeze-times.ts";
-import { isOpenAt, nextOpening } from "../../src/approvals/hours.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import type { WeeklyWindow } from "../../src/core/policy.ts";
+import { isWithin, localTime, type Turn, turnOf } from "../../src/approvals/freezes/freeze.ts";
+import { timesOf } from "../../src/approvals/freezes/freeze-times.ts";
+import { isOpenAt, nextOpening } from "../../src/approvals/quorum/hours.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRule, minute } from "./make.ts";
 
 const at = (text: string): number => Date.parse(`${text}Z`);

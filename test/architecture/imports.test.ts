@@ -5,7 +5,7 @@ import { dirname, join, normalize } from "node:path";
 import { test } from "node:test";
 import { systems } from "../../src/integrations/index.ts";
 
-/** Folder → folders of ours that it may import. `src/main.ts`, `src/cli.ts` and `demo`, `bench`, `test` may import all. */
+/** Folder → folders of ours that it may import. `src/app/start-bot.ts`, `src/cli.ts` and `demo`, `bench`, `test` may import all. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   "src/core": [],
   "src/kubernetes": ["src/core"],
@@ -34,7 +34,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "src/config": ["src/core", "src/runbooks"],
   "src/policy-tests": ["src/core", "src/config"],
   "src/store": ["src/core", "src/files"],
-  "src/jobs": ["src/core", "src/files/read-limited.ts"],
+  "src/jobs": ["src/core", "src/core/files/read-limited.ts"],
   "src/on-call": ["src/core"],
   "src/dispatch": [
     "src/core",
@@ -54,8 +54,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "src/core",
     "src/integrations/https",
     "src/integrations/nats/broker.ts",
-    "src/clock.ts",
-    "src/files/read-limited.ts",
+    "src/core/time/system-clock.ts",
+    "src/core/files/read-limited.ts",
   ],
   "src/reaper": ["src/core"],
   "src/health": ["src/core"],
@@ -63,7 +63,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "src/metrics": ["src/core"],
   "src/tracing": ["src/core"],
   "src/server": ["src/core", "src/dispatch", "src/statements"],
-  "src/integrations/kubernetes": ["src/core", "src/kubernetes", "src/files/read-limited.ts"],
+  "src/integrations/kubernetes": ["src/core", "src/kubernetes", "src/core/files/read-limited.ts"],
   "src/integrations/slack": ["src/core"],
   "src/integrations/yaml": ["src/core", "src/kubernetes"],
   "src/integrations/secretlint": ["src/core"],
@@ -74,7 +74,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "src/core",
     "src/integrations/https",
     "src/integrations/nats/broker.ts",
-    "src/files/read-limited.ts",
+    "src/core/files/read-limited.ts",
   ],
   ...Object.fromEntries(
     systems.map(({ name }) => [
@@ -98,7 +98,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "src/integrations/system",
     "src/integrations/nats/stand-in.ts",
     "src/operator-kit",
-    "src/clock.ts",
+    "src/core/time/system-clock.ts",
   ],
   "src/integrations/s3": ["src/core", "src/integrations/https"],
   "src/integrations/syslog": ["src/core"],
@@ -144,7 +144,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   zod: ["src/server/mcp", "src/cli/agent"],
   "prom-client": ["src/metrics"],
   "@opentelemetry/": ["src/tracing"],
-  pino: ["src/main.ts", "src/cli.ts", "src/cli", "test"],
+  pino: ["src/app/start-bot.ts", "src/cli.ts", "src/cli", "test"],
 };
 
 const files = globSync("{src,demo,test,bench}/**/*.ts").map((file) => ({ file, text: readFileSync(file, "utf8") }));

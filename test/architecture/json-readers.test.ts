@@ -1,4 +1,4 @@
-// Lists the places that may parse JSON without limits. All others use src/core/read-json.ts.
+// Lists the places that may parse JSON without limits. All others use src/core/json/read-json.ts.
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -10,19 +10,19 @@ const fakes = /\/stand-in[^/]*\.ts$|\/sample\//;
 
 /** File → how many calls it has, by why their text needs no limit. */
 const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  "the reader itself": { "src/core/read-json.ts": 1, "src/core/read-large-json.ts": 1 },
-  "one string of a text that the reader has taken": { "src/statements/strict-json.ts": 1 },
+  "the reader itself": { "src/core/json/read-json.ts": 1, "src/core/json/read-large-json.ts": 1 },
+  "one string of a text that the reader has taken": { "src/features/approval-service/model/strict-json.ts": 1 },
   "in a worker with its own limits": { "src/integrations/yaml/split.ts": 1 },
   "written by the same code a moment before": {
     "src/changes/procedure.ts": 2,
-    "src/commands/runbooks/parts/step-verbs.ts": 1,
-    "src/commands/statement.ts": 1,
+    "src/features/runbooks/model/step-verbs.ts": 1,
+    "src/features/approval-service/model/verb.ts": 1,
     "src/config/sections/runbooks/runbooks.ts": 1,
     "src/integrations/slack/own-posts.ts": 1,
     "src/integrations/slack/render/check.ts": 2,
     "src/kubernetes/drifted.ts": 1,
-    "src/server/mcp/kept-pages.ts": 1,
-    "src/server/mcp/tools.ts": 1,
+    "src/features/agents/mcp/kept-pages.ts": 1,
+    "src/features/agents/mcp/tools.ts": 1,
   },
   "the program's own files, records and control socket": {
     "src/cli/audit-export-to.ts": 1,
@@ -30,8 +30,8 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     "src/cli/doctor/keys.ts": 1,
     "src/cli/policy-replay.ts": 1,
     "src/integrations/kubernetes/recent/recent.ts": 1,
-    "src/server/control-client.ts": 1,
-    "src/version.ts": 1,
+    "src/app/server/control-client.ts": 1,
+    "src/app/version.ts": 1,
   },
 };
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Pruner } from "../../src/audit/pruning/pruner.ts";
 import { isSignedBy } from "../../src/audit/pruning/record.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
-import type { AccountLink } from "../../src/core/sign-in.ts";
+import type { AccountLink } from "../../src/core/records/sign-in.ts";
 import { makeLinkBook } from "../../src/identity/book.ts";
 import { dayMs, dyingAfter, isOnDisk, neverAborted, type PruningPlace, pruningPlace } from "./pruning-place.ts";
 

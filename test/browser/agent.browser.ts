@@ -10,7 +10,7 @@ import { after, before, test } from "node:test";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import type { Browser } from "playwright-core";
-import { type Json, type JsonObject, listAt, textAt } from "../../src/core/json.ts";
+import { type Json, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { installedPackage } from "../support/installed.ts";
 import { textOf } from "../support/mcp.ts";
 import { approve, cardOf } from "./approving.ts";

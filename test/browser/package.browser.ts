@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { workers } from "../../deploy/bundle.ts";
-import { assets, builtName } from "../../src/pictures/assets.ts";
+import { assets, builtName } from "../../src/integrations/pictures/assets.ts";
 import { installedPackage } from "../support/installed.ts";
 import { startDemoProcess } from "./demo-process.ts";
 
@@ -22,7 +22,7 @@ test("the packed files run the demo by themselves", async (t) => {
   const pageFiles = globSync("demo/slack/page/**/*.{html,css,js}", { cwd: repository });
   for (const path of [
     ...workers.map(({ out }) => `dist/${out}.js`),
-    ...Object.values(assets).map((asset) => `dist/src/pictures/${builtName(asset)}`),
+    ...Object.values(assets).map((asset) => `dist/src/integrations/pictures/${builtName(asset)}`),
     ...pageFiles.map((file) => `dist/${file}`),
     ...globSync("deploy/{runbooks,helm}/**/*.{yaml,json,tpl}", { cwd: repository }),
     "dist/src/cli.js",

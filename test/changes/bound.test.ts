@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asApproved, boundDifferences } from "../../src/changes/bound.ts";
-import { boundTo, patchOf } from "../../src/commands/parts/change.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { ObjectRef } from "../../src/core/kube.ts";
-import { type Change, objectChanges } from "../../src/core/plan.ts";
+import { boundTo, patchOf } from "../../src/changes/drafts/change.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { ObjectRef } from "../../src/core/kube/kube.ts";
+import { type Change, objectChanges } from "../../src/core/records/plan.ts";
 import { sameChange } from "../../src/dispatch/execute/write-change.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 

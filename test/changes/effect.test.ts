@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemKey } from "../../src/changes/effect.ts";
 import { changeView } from "../../src/changes/view.ts";
-import { planParts } from "../../src/commands/render/request.ts";
-import type { Digest } from "../../src/core/digest.ts";
-import { asRead, asStored, membershipChange } from "../../src/core/membership.ts";
-import type { EffectChange, Plan } from "../../src/core/plan.ts";
+import { planParts } from "../../src/changes/render/request.ts";
+import type { Digest } from "../../src/core/json/digest.ts";
+import { asRead, asStored, membershipChange } from "../../src/core/records/membership.ts";
+import type { EffectChange, Plan } from "../../src/core/records/plan.ts";
 import { planChanges } from "../../src/dispatch/plan/drift.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 

@@ -20,7 +20,7 @@ import { LogTree } from "../../src/audit/log-tree.ts";
 import { vkeyOf } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { directoryWitness } from "../../src/audit/witness.ts";
-import { controlPath, listenForControl } from "../../src/server/control.ts";
+import { controlPath, listenForControl } from "../../src/app/server/control.ts";
 import { markMoved } from "../../src/store/moved.ts";
 import { openStore } from "../../src/store/open.ts";
 import { eventNumber } from "../audit/logs.ts";

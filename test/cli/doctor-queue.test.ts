@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Patient } from "../../src/cli/doctor/finding.ts";
 import { checkQueue, queueFindings, schemaFinding } from "../../src/cli/doctor/queue.ts";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
-import { readSetting } from "../../src/core/settings.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 import { examined } from "../../src/jobs/bullmq/examine.ts";
 import { freePorts } from "../cluster/ports.ts";
 

@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { after, test } from "node:test";
 import { startLocalIdp } from "../../demo/idp/idp.ts";
 import { headersOf } from "../../src/cli/agent/exchange.ts";
-import { textAt } from "../../src/core/json.ts";
+import { textAt } from "../../src/core/json/json.ts";
 import { newMachine } from "../support/agent-sign-in.ts";
 import { eventually } from "../support/hand-clock.ts";
 import { startProtectedBot } from "../support/protected-bot.ts";

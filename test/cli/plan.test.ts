@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { linesIn } from "../../src/audit/files.ts";
-import { findBot } from "../../src/server/control-client.ts";
+import { findBot } from "../../src/app/server/control-client.ts";
 import { ana, startTown, writesOf } from "../support/town.ts";
 import { runCli } from "./capture.ts";
 import { configText } from "./config.ts";

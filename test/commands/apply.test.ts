@@ -1,7 +1,7 @@
 // apply, planned on the sample cluster: what would be sent, what is left alone, what is refused and why.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { Plan } from "../../src/core/plan.ts";
+import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { writesOf } from "../support/town.ts";
 import { type Bench, openBench } from "./bench.ts";

@@ -1,10 +1,10 @@
 // New, known and fine from one run of checks to the next, and what counts as drift.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { digestOf, mostRemembered } from "../../src/commands/checks/parts/digest.ts";
-import { render } from "../../src/commands/checks/parts/render.ts";
-import type { Verdict } from "../../src/core/check.ts";
-import type { JsonObject } from "../../src/core/json.ts";
+import { digestOf, mostRemembered } from "../../src/commands/checks/findings/digest.ts";
+import { render } from "../../src/commands/checks/findings/render.ts";
+import type { Verdict } from "../../src/core/verbs/check.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { comparable, driftedFields } from "../../src/kubernetes/drifted.ts";
 
 const mend = { label: "Look", command: "status" };

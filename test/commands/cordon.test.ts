@@ -1,7 +1,7 @@
 // cordon and uncordon: kubectl's own field, each the other's undo, and people's rights on an object that is in no namespace.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { Plan } from "../../src/core/plan.ts";
+import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { startLinkedTown } from "../support/linked.ts";
 import { approve, ask, cardSays, oneApproval, tell } from "../support/talk.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
-import { objectChanges, type Plan } from "../../src/core/plan.ts";
+import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { type Bench, openBench } from "./bench.ts";
 import { refusedAs } from "./make.ts";

@@ -1,8 +1,8 @@
 // Words that rules look at have one spelling, however they were typed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { settleFreeze } from "../../src/commands/emergencies/parts/freeze-words.ts";
-import { wholeNumber } from "../../src/core/params.ts";
+import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-words.ts";
+import { wholeNumber } from "../../src/core/verbs/params.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 
 const said = { now: Date.UTC(2026, 10, 21, 10), zone: "UTC", cluster: null, namespace: null };

@@ -1,7 +1,7 @@
 // The word `agents` after `halt` and `unhalt`: it never takes a word of what used to mean everything.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { readCommand } from "../../src/cli/policy-question.ts";
 import { makePolicy, makeQuestion, makeRule } from "../approvals/make.ts";
 

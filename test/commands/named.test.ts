@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { help } from "../../src/commands/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
 import { named, type VerbGroup } from "../../src/commands/named.ts";
-import type { AnyAction } from "../../src/core/action.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { entryOf, usageOf } from "../../src/dispatch/parse/usage.ts";

@@ -1,7 +1,7 @@
 // Which events are about a workload: its own, and those of the pods that bear its name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ownedBy } from "../../src/commands/cluster/parts/owned.ts";
+import { ownedBy } from "../../src/commands/cluster/workloads/owned.ts";
 import { kind } from "../dispatch/clusters.ts";
 import { refTo } from "./make.ts";
 

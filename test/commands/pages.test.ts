@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { networkPolicyParts } from "../../src/commands/cluster/pages/network-policy.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import { message } from "../../src/core/message.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import { message } from "../../src/core/messages/message.ts";
 import { requestOf } from "../../src/kubernetes/pod-requests.ts";
 import { type Bench, openBench } from "./bench.ts";
 import { said } from "./make.ts";

@@ -1,8 +1,8 @@
 // When a query cluster is too small, and what its workers cost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { costOf } from "../../src/commands/query-clusters/parts/cost.ts";
-import { verdictOn } from "../../src/commands/query-clusters/parts/verdict.ts";
+import { costOf } from "../../src/commands/query-clusters/workers/cost.ts";
+import { verdictOn } from "../../src/commands/query-clusters/workers/verdict.ts";
 
 const busy = { running: 4, queued: 8, longestWaitMs: 120_000, memoryBytes: 0, activeWorkers: null };
 

@@ -10,12 +10,12 @@ import { cancel } from "../../src/commands/requests/cancel.ts";
 import { request as requestVerb } from "../../src/commands/requests/request.ts";
 import { why } from "../../src/commands/requests/why.ts";
 import type { RequestId } from "../../src/core/ids.ts";
-import type { Decision } from "../../src/core/policy.ts";
+import type { Decision } from "../../src/core/policy/policy.ts";
 import type { BreakGlasses } from "../../src/core/ports/break-glass.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
 import type { AuditQuestion, AuditView, Requests, Standing } from "../../src/core/ports/requests.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
-import type { Request } from "../../src/core/request.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import { makePlan, makeQuestion, opened, policyDigest, requestId } from "../approvals/make.ts";
 import { asking, drafted, refusedAs, said } from "./make.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rollback } from "../../src/commands/cluster/rollback.ts";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Refusal } from "../../src/core/refusal.ts";
 import type { Revision } from "../../src/kubernetes/history.ts";
 import { asking, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";

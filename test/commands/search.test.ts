@@ -2,18 +2,18 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { riseIn } from "../../src/commands/cluster/parts/log-rise.ts";
-import { patternsIn, plainLine } from "../../src/commands/cluster/parts/log-text.ts";
+import { riseIn } from "../../src/commands/cluster/logs/log-rise.ts";
+import { patternsIn, plainLine } from "../../src/commands/cluster/logs/log-text.ts";
 import { search } from "../../src/commands/cluster/search.ts";
-import { emptyScope } from "../../src/core/cluster-scope.ts";
-import type { Message } from "../../src/core/message.ts";
-import { oneLine } from "../../src/core/one-line.ts";
-import type { Target } from "../../src/core/params.ts";
+import { emptyScope } from "../../src/core/config/cluster-scope.ts";
+import type { Message } from "../../src/core/messages/message.ts";
+import { oneLine } from "../../src/core/text/one-line.ts";
+import type { Target } from "../../src/core/verbs/params.ts";
 import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { LogLine, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
 import type { LogServer } from "../../src/core/ports/systems.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
-import { redactedStart } from "../../src/core/redacted-start.ts";
+import { redactedStart } from "../../src/core/secrets/redacted-start.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
 import { asking, refTo, refusedAs, said } from "./make.ts";
 

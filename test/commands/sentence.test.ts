@@ -1,7 +1,7 @@
 // What was said of a result as a sentence: it begins large where a word begins it, and a name keeps its letters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sentence } from "../../src/commands/render/request.ts";
+import { sentence } from "../../src/changes/render/request.ts";
 
 for (const [says, told] of [
   ["waiting for the lock", "Waiting for the lock."],

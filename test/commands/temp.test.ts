@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { temp } from "../../src/commands/access/temp.ts";
 import type { Store } from "../../src/core/ports/store.ts";
-import { scheduleThings } from "../../src/dispatch/procedures/store-schedule.ts";
+import { scheduleThings } from "../../src/features/runbooks/store-schedule.ts";
 import { withRows } from "../../src/integrations/slack/render/list.ts";
 
 async function answerWith(count: number): Promise<string> {

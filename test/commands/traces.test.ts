@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { traces } from "../../src/commands/cluster/traces.ts";
-import { emptyScope } from "../../src/core/cluster-scope.ts";
-import type { Message } from "../../src/core/message.ts";
-import { readArgs } from "../../src/core/params.ts";
+import { emptyScope } from "../../src/core/config/cluster-scope.ts";
+import type { Message } from "../../src/core/messages/message.ts";
+import { readArgs } from "../../src/core/verbs/params.ts";
 import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { Systems, TraceServer } from "../../src/core/ports/systems.ts";
 import type { FoundTrace, SoughtTraces, TraceSearch } from "../../src/core/ports/trace-search.ts";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import { sections } from "../../src/integrations/index.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
-import { loadContext } from "../../src/main/load-context.ts";
+import { loadContext } from "../../src/app/load-context.ts";
 
 const file = `clusters: [{ name: production, environment: production, kubeconfig: /k }]
 channels: { approvals: "#a", audit: "#b" }

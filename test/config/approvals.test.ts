@@ -1,10 +1,10 @@
 // What the configuration says of approvals, typed; and what nobody could ever meet, refused at its line.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
-import type { Requirement } from "../../src/core/policy.ts";
+import type { Requirement } from "../../src/core/policy/policy.ts";
 
 function load(approvals: string): Requirement | string {
   const text = [

@@ -1,12 +1,12 @@
 // A word of a rule that can never match is told with its line and the nearest right one, and keeps no bot from starting.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { verbNames } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
-import type { Config } from "../../src/core/config.ts";
+import type { Config } from "../../src/core/config/config.ts";
 import { makeQuestion } from "../approvals/make.ts";
 
 /** The `when` of the only rule stands on line 13. */

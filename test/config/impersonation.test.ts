@@ -1,7 +1,7 @@
 // What people are called in clusters: read as written, and no name that only a cluster or an approval may give.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 

@@ -1,12 +1,12 @@
 // Keys that have another name today: files with the old one say the same, and a new name or a written default is no other policy.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isSamePolicy } from "../../src/config/countersigned.ts";
 import { isConfigErrors, loadConfig, withPolicy } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
-import type { Config } from "../../src/core/config.ts";
+import type { Config } from "../../src/core/config/config.ts";
 
 const context = { verbs: [...verbs.keys()], check: checkPolicy };
 

@@ -1,15 +1,15 @@
 // Every word of the policy language is checked when it is loaded, with its line and what would be right.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import { policyOf, policy as section } from "../../src/config/sections/policy.ts";
-import type { PolicyFacts } from "../../src/core/config.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { Policy } from "../../src/core/policy.ts";
-import { readSetting } from "../../src/core/settings.ts";
+import type { PolicyFacts } from "../../src/core/config/config.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { Policy } from "../../src/core/policy/policy.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 import { makePlace, makeQuestion } from "../approvals/make.ts";
 
 const verbs = ["get", "rollback", "restart", "scale", "apply", "delete", "login"];

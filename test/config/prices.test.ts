@@ -1,10 +1,10 @@
 // `prices`: each cluster's list, and the sums that people read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
-import { costFormula, costPerHour, money } from "../../src/core/prices.ts";
+import { costFormula, costPerHour, money } from "../../src/core/config/prices.ts";
 
 const load = (prices: string) =>
   loadConfig(

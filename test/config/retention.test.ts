@@ -1,7 +1,7 @@
 // `retention`: spans that are too short to be safe are refused, with the one that must be longer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkPolicy } from "../../src/approvals/check.ts";
+import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 

@@ -9,8 +9,8 @@ import { RE2JS } from "re2js";
 import { parse } from "yaml";
 import { configSchema } from "../../src/config/schema.ts";
 import { sharedSchema } from "../../src/config/shared-schema.ts";
-import type { Schema } from "../../src/core/settings.ts";
-import { casesSchema } from "../../src/policy-tests/schema.ts";
+import type { Schema } from "../../src/core/config/settings.ts";
+import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const files = [

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { parse, stringify } from "yaml";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
-import { loadContext } from "../../src/main/load-context.ts";
+import { loadContext } from "../../src/app/load-context.ts";
 
 const example = parse(readFileSync("countersign.example.yaml", "utf8"));
 const operators = [{ url: "tls://nats.example.com:4222" }];

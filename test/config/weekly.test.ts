@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { weekly } from "../../src/config/kinds.ts";
-import { readSetting } from "../../src/core/settings.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 
 test("`days: fri` is `days: [fri]`", () => {
   const hours = { from: "16:00", until: "24:00" };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { after, before, test } from "node:test";
-import type { StepUp } from "../../src/core/policy.ts";
+import type { StepUp } from "../../src/core/policy/policy.ts";
 import type {
   Authentication,
   IdentityProvider,

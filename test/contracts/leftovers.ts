@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import type { Leftovers } from "../../src/core/ports/pruning.ts";
 import type { Store } from "../../src/core/ports/store.ts";
-import type { AccountLink } from "../../src/core/sign-in.ts";
+import type { AccountLink } from "../../src/core/records/sign-in.ts";
 import { isLine, type ManualClock, manualClock, requestId, sampleMessage, sampleRequest } from "../store/samples.ts";
 
 export type Rule = (text: string, check: (store: Store, clock: ManualClock) => Promise<void>) => void;

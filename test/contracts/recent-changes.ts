@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { type Json, type JsonObject, textAt, at as valueAt } from "../../src/core/json.ts";
+import { type Json, type JsonObject, textAt, at as valueAt } from "../../src/core/json/json.ts";
 import type { ChangedObject, RecentChange } from "../../src/core/ports/recent-changes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { pause } from "../support/pause.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import { isJsonObject, type Json, type JsonObject, textAt } from "../../src/core/json.ts";
-import { type Call, type Kind, type ObjectRef, pathOf } from "../../src/core/kube.ts";
+import { isJsonObject, type Json, type JsonObject, textAt } from "../../src/core/json/json.ts";
+import { type Call, type Kind, type ObjectRef, pathOf } from "../../src/core/kube/kube.ts";
 import type { Access, Cluster } from "../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { roleOf } from "../../src/core/role.ts";
+import { roleOf } from "../../src/core/kube/role.ts";
 import type { OpenClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { type BotAccount, rbacObjects } from "../../src/kubernetes/rbac.ts";
 import { until } from "../cluster/until.ts";

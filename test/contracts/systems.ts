@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { AnyAction, Asking } from "../../src/core/action.ts";
-import { emptyScope } from "../../src/core/cluster-scope.ts";
-import { readArgs } from "../../src/core/params.ts";
+import type { AnyAction, Asking } from "../../src/core/verbs/action.ts";
+import { emptyScope } from "../../src/core/config/cluster-scope.ts";
+import { readArgs } from "../../src/core/verbs/params.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";

@@ -1,7 +1,7 @@
 // What every issue tracker must do.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { listAt } from "../../src/core/json.ts";
+import { listAt } from "../../src/core/json/json.ts";
 import { trackerKinds } from "../../src/core/ports/tracker.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { jira } from "../../src/integrations/jira/index.ts";

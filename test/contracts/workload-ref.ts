@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { releaseOf, rollout } from "../../demo/cluster/seed/rollouts.ts";
 import { selectorOf } from "../../demo/cluster/seed/workload.ts";
-import { at, numberAt, textAt } from "../../src/core/json.ts";
+import { at, numberAt, textAt } from "../../src/core/json/json.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
 import { approve, ask, cardSays, carriedOut, tell, wordsOf } from "../support/talk.ts";

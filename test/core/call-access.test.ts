@@ -1,8 +1,8 @@
 // Which rights a call takes, as an API server reads them from its method and path.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { accessesOf, accessWords } from "../../src/core/call-access.ts";
-import type { Call } from "../../src/core/kube.ts";
+import { accessesOf, accessWords } from "../../src/core/kube/call-access.ts";
+import type { Call } from "../../src/core/kube/kube.ts";
 
 const cases: readonly (readonly [Call["method"], string, Call["guard"], readonly string[]])[] = [
   ["PATCH", "/apis/apps/v1/namespaces/shop/deployments/web", "body-metadata", ["patch deployments.apps in shop web"]],

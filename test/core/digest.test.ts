@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import canonicalize from "canonicalize";
 import fc from "fast-check";
-import { canonicalJson } from "../../src/core/digest.ts";
-import type { Json } from "../../src/core/json.ts";
+import { canonicalJson } from "../../src/core/json/digest.ts";
+import type { Json } from "../../src/core/json/json.ts";
 
 const names = fc.oneof(
   fc.string({ unit: "binary" }),

@@ -1,7 +1,7 @@
 // Joiners are as typed where a script or an emoji needs them, and visible where they would only hide.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { visible, visibleLines } from "../../src/core/visible.ts";
+import { visible, visibleLines } from "../../src/core/text/visible.ts";
 import { visible as inSlack } from "../../src/integrations/slack/render/visible.ts";
 
 const needed = [

@@ -1,7 +1,7 @@
 // A moment as people type it is one absolute time, or a sentence.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readMoment } from "../../src/core/moment.ts";
+import { readMoment } from "../../src/core/time/moment.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 
 const now = Date.UTC(2026, 9, 24, 20, 30);

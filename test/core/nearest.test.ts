@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { nearest } from "../../src/core/nearest.ts";
+import { nearest } from "../../src/core/text/nearest.ts";
 
 const verbs = ["rollback", "restart", "resume", "request", "status", "scale", "set image", "pause", "apply"];
 

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { jsonLimits, type Reviver, readJson, tryJson } from "../../src/core/read-json.ts";
-import { readLargeJson } from "../../src/core/read-large-json.ts";
+import { jsonLimits, type Reviver, readJson, tryJson } from "../../src/core/json/read-json.ts";
+import { readLargeJson } from "../../src/core/json/read-large-json.ts";
 import { runs } from "../support/property-runs.ts";
 
 const small = { maxValues: 5, maxDepth: 3 };

@@ -1,7 +1,7 @@
 // Work that many ask for at once leaves turns of the event loop to others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ownTurn } from "../../src/core/turns.ts";
+import { ownTurn } from "../../src/core/async/turns.ts";
 
 test("between two pieces of work the event loop turns", async () => {
   const order: string[] = [];

@@ -1,9 +1,9 @@
 // Well-known tokens are refused where people type them, and redacted wherever else they stand.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { credentialKinds } from "../../src/core/credentials.ts";
-import { redact } from "../../src/core/secrets.ts";
-import { vendorTokens } from "../../src/core/vendor-tokens.ts";
+import { credentialKinds } from "../../src/core/secrets/credentials.ts";
+import { redact } from "../../src/core/secrets/secrets.ts";
+import { vendorTokens } from "../../src/core/secrets/vendor-tokens.ts";
 
 // Put together here so that no scanner takes this file for a leak.
 const some = (length: number, letters = "Ab3") => letters.repeat(length).slice(0, length);

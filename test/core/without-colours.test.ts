@@ -1,7 +1,7 @@
 // What only terminals understand goes, and no text takes long.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withoutColours } from "../../src/core/without-colours.ts";
+import { withoutColours } from "../../src/core/text/without-colours.ts";
 
 const texts: readonly (readonly [given: string, shown: string])[] = [
   ["\u001b[31mred\u001b[0m", "red"],

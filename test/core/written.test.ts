@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
-import { copiedLine, writtenText } from "../../src/core/written.ts";
+import { copiedLine, writtenText } from "../../src/core/text/written.ts";
 
 const text = "name: café\nwho: 渡辺 👍\n\nlast: 1\n";
 const utf16be = (given: string) => Buffer.from(given, "utf16le").swap16();

@@ -1,7 +1,7 @@
 // What a zone's clocks show, and when: across the nights in which they are put forward and back.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isZone, momentIn, momentOf, momentText, zonedAt } from "../../src/core/zone.ts";
+import { isZone, momentIn, momentOf, momentText, zonedAt } from "../../src/core/time/zone.ts";
 
 const berlin = "Europe/Berlin";
 const at = (text: string): number => Date.parse(text);

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { families } from "../../src/metrics/families.ts";
-import { makeMetrics } from "../../src/metrics/registry.ts";
+import { families } from "../../src/app/metrics/families.ts";
+import { makeMetrics } from "../../src/app/metrics/registry.ts";
 import { readPromql } from "./promql.ts";
 import { onDashboard, rules, tellingIn, wrongIn } from "./watched.ts";
 

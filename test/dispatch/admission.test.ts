@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryRoute } from "../../demo/cluster/seed/storefront.ts";
-import { statusPatchOf } from "../../src/commands/parts/change.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import { type ObjectRef, requestAnnotation } from "../../src/core/kube.ts";
+import { statusPatchOf } from "../../src/changes/drafts/change.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import { type ObjectRef, requestAnnotation } from "../../src/core/kube/kube.ts";
 import { type Admission, isAdmitted } from "../../src/dispatch/admission.ts";
 import { splitOf } from "../../src/kubernetes/routes.ts";
 

@@ -1,8 +1,8 @@
 // Which request a command typed again means: one of the very same change, with nothing newer asked for its object.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { KubeObject } from "../../src/core/kube.ts";
-import type { Request } from "../../src/core/request.ts";
+import type { KubeObject } from "../../src/core/kube/kube.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import { askedBefore } from "../../src/dispatch/request/asked-before.ts";
 import { requestId, sampleRequest, temporaryStore } from "../store/samples.ts";
 

@@ -1,7 +1,7 @@
 // Break-glass and access for a time: no longer than the policy says, and none where it says nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Request } from "../../src/core/request.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import { tooLongFor } from "../../src/dispatch/emergencies/break-glass.ts";
 import { requestId } from "../store/samples.ts";
 

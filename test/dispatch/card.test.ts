@@ -1,8 +1,8 @@
 // The approval card, as it is read on a phone: what the change does and brings; names, digests and known risks stand in the form.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { riskFactsOf } from "../../src/approvals/risks.ts";
-import { planParts } from "../../src/commands/render/request.ts";
+import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
+import { planParts } from "../../src/changes/render/request.ts";
 import { requestCard } from "../../src/dispatch/render/card.ts";
 import { change, type Manifest, podSpec } from "../approvals/risks/make.ts";
 import { pending } from "../approvals/scene.ts";

@@ -1,6 +1,6 @@
 // Clusters that only find: what a target can mean, without any server.
 import { asClusterName } from "../../src/core/ids.ts";
-import type { Kind, ObjectRef } from "../../src/core/kube.ts";
+import type { Kind, ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
 import { type Refusal, refuse } from "../../src/core/refusal.ts";
 

@@ -1,8 +1,8 @@
 // Verbs about oneself need no rule; what takes from others needs one that names it; who is not linked is told to sign in.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayEver } from "../../src/approvals/may-ever.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { denied } from "../../src/dispatch/decide/denied.ts";
 import { makePerson, makePolicy, makeQuestion, makeRule } from "../approvals/make.ts";
 

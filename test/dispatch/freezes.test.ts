@@ -1,10 +1,10 @@
 // Without a fresh view of the freezes nothing is changed, and what is not a list of freezes is no view.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { timesOf } from "../../src/approvals/freeze-times.ts";
-import { settleFreeze } from "../../src/commands/emergencies/parts/freeze-words.ts";
-import { readSetFreezes, type SetFreeze } from "../../src/core/freezes.ts";
-import type { Json } from "../../src/core/json.ts";
+import { timesOf } from "../../src/approvals/freezes/freeze-times.ts";
+import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-words.ts";
+import { readSetFreezes, type SetFreeze } from "../../src/core/records/freezes.ts";
+import type { Json } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { decideNow } from "../../src/dispatch/decide/decide-now.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";

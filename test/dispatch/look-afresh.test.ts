@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { asGroupName, type GroupName } from "../../src/core/ids.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
-import type { Request } from "../../src/core/request.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import { lookAfresh } from "../../src/dispatch/decide/look-afresh.ts";
 import { makePerson, makePolicy, start } from "../approvals/make.ts";
 import { approved } from "../approvals/scene.ts";

@@ -1,7 +1,7 @@
 // What the digest covers of risk facts: their kinds, and of fields taken over which and whose; and of a planned start, when.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { RiskFact } from "../../src/core/risk.ts";
+import type { RiskFact } from "../../src/core/policy/risk.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 
 const digestWith = (...risks: readonly RiskFact[]): string =>

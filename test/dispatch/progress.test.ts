@@ -6,7 +6,7 @@ import type { People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { teller } from "../../src/dispatch/execute/verify.ts";
 import { refreshCard } from "../../src/dispatch/request/refresh-card.ts";
-import { makeOnCall } from "../../src/on-call/schedules.ts";
+import { makeOnCall } from "../../src/identity/on-call/schedules.ts";
 import { makePolicy } from "../approvals/make.ts";
 import { manualClock, sampleRequest, silent, temporaryStore } from "../store/samples.ts";
 import { recordingLog } from "../support/slack-bench.ts";

@@ -1,8 +1,8 @@
 // What the policy is asked about a plan: one place for each state of each object.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { Plan, PreviewedChange } from "../../src/core/plan.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
 import { noEffects } from "../../src/core/ports/effects.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { questionAbout } from "../../src/dispatch/plan/question.ts";

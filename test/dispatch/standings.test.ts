@@ -1,7 +1,7 @@
 // Who is told to be able to approve: never whoever asked, under whatever id they are known by now.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { waitingFor } from "../../src/approvals/eligible.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { asHumanId } from "../../src/core/ids.ts";
 import type { Member, People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asClusterName } from "../../src/core/ids.ts";
-import type { KubeObject } from "../../src/core/kube.ts";
-import type { Plan, PreviewedChange } from "../../src/core/plan.ts";
+import type { KubeObject } from "../../src/core/kube/kube.ts";
+import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
 import { stillSo } from "../../src/dispatch/execute/still-so.ts";
 import { makePlan } from "../approvals/make.ts";

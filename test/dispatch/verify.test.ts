@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
-import type { Request } from "../../src/core/request.ts";
+import type { Request } from "../../src/core/records/request.ts";
 import type { Acting } from "../../src/dispatch/execute/executing.ts";
 import { type Watchers, watch } from "../../src/dispatch/execute/verify.ts";
 

@@ -1,13 +1,13 @@
 // The one way in for votes, with and without the sign-in that they take; nothing is executed before its time.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { step } from "../../src/approvals/life.ts";
+import { step } from "../../src/approvals/lifecycle/life.ts";
 import type { RequestId } from "../../src/core/ids.ts";
-import { message } from "../../src/core/message.ts";
+import { message } from "../../src/core/messages/message.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { VoteInput } from "../../src/core/ports/surface.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { type Request, standingVotes } from "../../src/core/request.ts";
+import { type Request, standingVotes } from "../../src/core/records/request.ts";
 import type { Deps, StepUpAsked } from "../../src/dispatch/deps.ts";
 import { execute } from "../../src/dispatch/execute/execute.ts";
 import type { Executing } from "../../src/dispatch/execute/executing.ts";

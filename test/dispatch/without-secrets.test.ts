@@ -1,9 +1,9 @@
 // What of a plan's objects is hidden, and what stays as it was: digests of stored requests, and the way back.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { ObjectRef } from "../../src/core/kube.ts";
-import { type Plan, type PreviewedChange, shownOf } from "../../src/core/plan.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { ObjectRef } from "../../src/core/kube/kube.ts";
+import { type Plan, type PreviewedChange, shownOf } from "../../src/core/records/plan.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import { planDrift } from "../../src/dispatch/plan/drift.ts";
 import { withoutSecrets } from "../../src/dispatch/plan/without-secrets.ts";

@@ -1,9 +1,9 @@
 // The reference pages of the configuration and of policy cases, generated from their schemas.
 
 import { configSchema, configSchemaWith } from "../../src/config/schema.ts";
-import { isJsonObject } from "../../src/core/json.ts";
-import { oldName, type Schema, type Section } from "../../src/core/settings.ts";
-import { casesSchema } from "../../src/policy-tests/schema.ts";
+import { isJsonObject } from "../../src/core/json/json.ts";
+import { oldName, type Schema, type Section } from "../../src/core/config/settings.ts";
+import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
 
 /** The whole of docs/reference/config.md. */
 export function configReference(sections: readonly Section[] = []): string {
@@ -24,7 +24,7 @@ export function casesReference(): string {
   const lines = [
     "# Policy cases",
     "",
-    "Generated from `src/policy-tests/schema.ts`. What a policy must say, for `countersign policy test`;",
+    "Generated from `src/cli/policy-tests/schema.ts`. What a policy must say, for `countersign policy test`;",
     "[the example](../../countersign.example.test.yaml) is such a file, and [policy language](../policy/policy.md#before-it-rules) shows the way.",
     "",
     ...section("The file", "", casesSchema),

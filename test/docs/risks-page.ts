@@ -2,7 +2,7 @@
 import type { Controller, Effect } from "../../src/approvals/risks/catalogue/controller.ts";
 import { controllers } from "../../src/approvals/risks/catalogue/index.ts";
 import { effectFacts } from "../../src/approvals/risks/catalogued.ts";
-import { riskKinds } from "../../src/core/risk.ts";
+import { riskKinds } from "../../src/core/policy/risk.ts";
 
 const columns: readonly (readonly [string, readonly Effect[]])[] = [
   ["`network-exposure`", ["entrance", "traffic"]],
@@ -15,7 +15,7 @@ const columns: readonly (readonly [string, readonly Effect[]])[] = [
 export const risksPage: readonly string[] = [
   "# Risk facts",
   "",
-  "Generated from `src/core/risk.ts` and `src/approvals/risks/catalogue/`. Risk facts are found on the objects as the server's dry",
+  "Generated from `src/core/policy/risk.ts` and `src/approvals/risks/catalogue/`. Risk facts are found on the objects as the server's dry",
   "run gives them, stand first on the card and are never cut. Rules match them by these names (`when: { risks: [host-path] }`).",
   "`countersign risk -f FILE` shows those that a manifest has by itself.",
   "",

@@ -6,7 +6,7 @@ import { noSpans } from "../../src/core/ports/spans.ts";
 import type { Origin } from "../../src/core/ports/surface.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { makeDispatch } from "../../src/dispatch/dispatch.ts";
+import { makeDispatch } from "../../src/app/dispatch.ts";
 import { makePerson } from "../approvals/make.ts";
 import { clustersOf } from "../dispatch/clusters.ts";
 import { silent } from "../store/samples.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AuditRecord } from "../../src/core/audit.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { ProxyFault } from "../support/fault-proxy.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { breathMs, isWriteTo, onRequest, plant, released } from "../support/story.ts";

@@ -4,7 +4,7 @@ import { existsSync, globSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AuditRecord } from "../../src/core/audit.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { clusterNames, startGrantingTown } from "../support/granting.ts";
 import { plant, released } from "../support/story.ts";

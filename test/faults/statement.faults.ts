@@ -7,7 +7,7 @@ import { decodeJwt } from "jose";
 import { callerRule } from "../../demo/caller.ts";
 import { freeAddresses } from "../../demo/sign-in/addresses.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
-import { digestOfText } from "../../src/core/digest.ts";
+import { digestOfText } from "../../src/core/json/digest.ts";
 import type { CrashPoint } from "../support/bot-child.ts";
 import { callerAt, listening, tokenOf } from "../support/caller.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";

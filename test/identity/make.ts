@@ -1,9 +1,9 @@
 // Links, people and groups as the tests of identity need them.
 import { asGroupName } from "../../src/core/ids.ts";
 import { humanOf, type Link, type Person, type SlackAccount } from "../../src/core/person.ts";
-import type { GroupConfig } from "../../src/core/policy.ts";
+import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import type { Authentication, SignInSecrets } from "../../src/core/ports/identity-provider.ts";
-import type { AccountLink } from "../../src/core/sign-in.ts";
+import type { AccountLink } from "../../src/core/records/sign-in.ts";
 
 export const issuer = "https://id.example.test";
 export const hour = 3_600_000;

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import { requestAnnotation } from "../../src/core/kube.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import { requestAnnotation } from "../../src/core/kube/kube.ts";
 import { nextStart } from "../../src/kubernetes/gitops/argo-cron.ts";
 import { matchesGlob } from "../../src/kubernetes/gitops/argo-glob.ts";
 import { nextStopStep } from "../../src/kubernetes/gitops/operation.ts";

@@ -1,7 +1,7 @@
 // Which pods a drain evicts, and what each of them loses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { type Fate, fateOf } from "../../src/kubernetes/drain.ts";
 
 const owned = (kind: string, name = "own"): JsonObject => ({ ownerReferences: [{ kind, name, controller: true }] });

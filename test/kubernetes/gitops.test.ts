@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";
-import { suspendFor } from "../../src/commands/gitops/parts/app-change.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { ObjectRef } from "../../src/core/kube.ts";
+import { suspendFor } from "../../src/commands/gitops/apps/app-change.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { appRow } from "../../src/kubernetes/gitops/app.ts";
 import { claimsOf } from "../../src/kubernetes/gitops/claims.ts";

@@ -1,9 +1,9 @@
 // Zeros that the API server leaves out: a change to or from one is shown as what it is, on the card and in the attached diff.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { diffAttachment, planParts } from "../../src/commands/render/request.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { Plan, PreviewedChange } from "../../src/core/plan.ts";
+import { diffAttachment, planParts } from "../../src/changes/render/request.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
 import { planChanges } from "../../src/dispatch/plan/drift.ts";
 import { sampleRequest } from "../store/samples.ts";
 

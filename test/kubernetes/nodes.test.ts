@@ -1,7 +1,7 @@
 // Which nodes new pods may come to.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { takesPods } from "../../src/kubernetes/nodes.ts";
 
 const node = (spec: JsonObject, ready = "True"): JsonObject => ({

@@ -1,7 +1,7 @@
 // Rights on what is in no namespace: printed for whoever needs them, and never beyond where approvals reach.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type JsonObject, textAt } from "../../src/core/json.ts";
+import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import { type RbacInput, rbacObjects } from "../../src/kubernetes/rbac.ts";
 
 const role = "countersign:approved:drain";

@@ -1,7 +1,7 @@
 // Rollout status says what kubectl says, condition by condition.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { rolloutStatus } from "../../src/kubernetes/rollout-status.ts";
 
 const deployment = (status: JsonObject, replicas = 3): JsonObject => ({

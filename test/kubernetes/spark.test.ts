@@ -1,8 +1,8 @@
 // Spark's units and settings as Spark reads them, the advice, and the judge.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { costOf, hourlyCost } from "../../src/commands/spark/parts/cost.ts";
-import type { JsonObject } from "../../src/core/json.ts";
+import { costOf, hourlyCost } from "../../src/commands/spark/applications/cost.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { sparkJudge } from "../../src/kubernetes/judges/spark.ts";
 import { adviceFor, memoryFormula } from "../../src/kubernetes/spark/advice.ts";
 import { sparkMiB } from "../../src/kubernetes/spark/memory.ts";

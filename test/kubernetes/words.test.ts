@@ -1,7 +1,7 @@
 // Ages, quantities, history, ownership and health read Kubernetes as kubectl does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { age } from "../../src/kubernetes/age.ts";
 import { workloadState } from "../../src/kubernetes/health.ts";

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
 import pg from "pg";
 import { sealRecord } from "../../src/audit/chain.ts";
-import { localClock } from "../../src/clock.ts";
+import { localClock } from "../../src/core/time/system-clock.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { addressIn } from "../../src/store/postgres/address.ts";

@@ -1,6 +1,6 @@
 // One of several processes that race each other on one database: it does what it is told and says what it won.
 import { sealRecord } from "../../src/audit/chain.ts";
-import { localClock } from "../../src/clock.ts";
+import { localClock } from "../../src/core/time/system-clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { reachDatabase } from "../../src/store/postgres/open.ts";
 import { random, requestId, sampleEvent, sampleRequest, silent } from "../store/samples.ts";

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import pg from "pg";
-import { systemClock } from "../../src/clock.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { Jobs } from "../../src/core/ports/jobs.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { postgresQueue } from "../../src/jobs/bullmq/postgres.ts";

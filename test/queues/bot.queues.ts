@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Patient } from "../../src/cli/doctor/finding.ts";
 import { checkQueue } from "../../src/cli/doctor/queue.ts";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
-import { readSetting } from "../../src/core/settings.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { ask, hurried, plant, until } from "../support/story.ts";
 import { ana, ben, finn, identitySecrets, startTown } from "../support/town.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import { votesIn } from "../../src/approvals/casting.ts";
-import { stricter } from "../../src/approvals/strictest.ts";
+import { votesIn } from "../../src/approvals/quorum/casting.ts";
+import { stricter } from "../../src/approvals/policy/strictest.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Requirement } from "../../src/core/policy.ts";
+import type { Requirement } from "../../src/core/policy/policy.ts";
 import { makeRequirement } from "../approvals/make.ts";
 import { type Answers, type Asks, answersOf, questions } from "./questions.ts";
 import { releases } from "./releases.ts";

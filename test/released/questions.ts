@@ -1,11 +1,11 @@
 // Questions to the example policy, the same in every release, and its answers in a form that lasts: allowed, refused, or by whom it is approved.
-import { mayBreak } from "../../src/approvals/break-glass.ts";
-import { decidePolicy } from "../../src/approvals/policy.ts";
-import { solve, type Voter } from "../../src/approvals/quorum.ts";
-import type { Config } from "../../src/core/config.ts";
+import { mayBreak } from "../../src/approvals/policy/break-glass.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import type { Config } from "../../src/core/config/config.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
-import type { Place, Question, Requirement } from "../../src/core/policy.ts";
-import type { RiskKind } from "../../src/core/risk.ts";
+import type { Place, Question, Requirement } from "../../src/core/policy/policy.ts";
+import type { RiskKind } from "../../src/core/policy/risk.ts";
 import { makePerson } from "../approvals/make.ts";
 import { sampleRequest } from "../store/samples.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { acceptOwnChange } from "../../demo/accept.ts";
 import { rereading } from "../../demo/bot.ts";
-import { type Bot, startBot } from "../../src/main.ts";
+import { type Bot, startBot } from "../../src/app/start-bot.ts";
 import { silent } from "../store/samples.ts";
 import type { Ending } from "../support/town.ts";
 import { keptDemo } from "./kept-demo.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent } from "../../demo/cluster/seed/storefront.ts";
-import { type Json, numberAt } from "../../src/core/json.ts";
+import { type Json, numberAt } from "../../src/core/json/json.ts";
 import { posted, until } from "../support/incidents.ts";
 import { errorsOf, hurried } from "../support/story.ts";
 import { approve, ask, cardSays, tell, tellOnce } from "../support/talk.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createLocalJWKSet, type JSONWebKeySet, jwtVerify } from "jose";
 import { demoCaller } from "../../demo/caller.ts";
-import { type Json, numberAt, textAt } from "../../src/core/json.ts";
+import { type Json, numberAt, textAt } from "../../src/core/json/json.ts";
 import type { Answer } from "../support/caller.ts";
 import { posted } from "../support/incidents.ts";
 import { hurried, writesFor } from "../support/story.ts";

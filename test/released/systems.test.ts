@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import { decidePolicy } from "../../src/approvals/policy.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { suppose } from "../../src/dispatch/plan/suppose.ts";
 import { systems } from "../../src/integrations/index.ts";

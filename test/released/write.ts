@@ -9,7 +9,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { type Family, families } from "../../src/metrics/families.ts";
+import { type Family, families } from "../../src/app/metrics/families.ts";
 import { keptDemo } from "./kept-demo.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { auditCommand } from "../../src/audit/cli.ts";
 import { unzipped } from "../../src/audit/evidence/zip.ts";
-import { isDefault } from "../../src/commands/access-reviews/parts/gather.ts";
+import { isDefault } from "../../src/features/access-reviews/model/gather.ts";
 import { allSent } from "../faults/history/idle.ts";
 import { clusterName, clusterNamesOf, granted, hears, startGranting } from "../support/granting.ts";
 import { declared } from "../support/incidents.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, mock, test } from "node:test";
 import { operator as operatorCommand } from "../../src/cli/operator.ts";
-import { systemClock } from "../../src/clock.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../src/integrations/nats/stand-in.ts";
 import { adapters } from "../../src/operator-kit/adapters/index.ts";
 import { serveOn } from "../../src/operator-kit/serve.ts";

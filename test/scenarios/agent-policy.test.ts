@@ -1,7 +1,7 @@
 // An agent stays the agent for the whole life of its request, and `halt agents` stops it alone. People need nobody here.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 import { sharedAgentTown } from "../support/agents.ts";
 import { glassSection } from "../support/glass.ts";
 import { JumpClock } from "../support/jump-clock.ts";

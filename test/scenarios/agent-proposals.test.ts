@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
-import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { sharedAgentTown, type TokenOptions } from "../support/agents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { callTool, refusalOf, type Speaker, textOf } from "../support/mcp.ts";

@@ -1,8 +1,8 @@
 // What the bot believes about alerts, with a fake Alertmanager to ask and without any.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scopeOf } from "../../src/core/cluster-settings.ts";
-import { hasEnded, listAlerts } from "../../src/dispatch/incident-record/alert-sources.ts";
+import { scopeOf } from "../../src/core/config/cluster-settings.ts";
+import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { alertSource } from "../../src/integrations/alertmanager/source.ts";
 import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";

@@ -1,7 +1,7 @@
 // apply through the whole bot: from the form to the objects, in stages, and told object by object when it stops half-way.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Json, textAt } from "../../src/core/json.ts";
+import { type Json, textAt } from "../../src/core/json/json.ts";
 import { pace } from "../support/procedures.ts";
 import { sharedTown } from "../support/shared-town.ts";
 import { errorsOf } from "../support/story.ts";

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { rereading } from "../../demo/bot.ts";
 import { callerRule } from "../../demo/caller.ts";
 import { runbookSections } from "../../demo/runbooks.ts";
-import { startBot } from "../../src/main.ts";
+import { startBot } from "../../src/app/start-bot.ts";
 import { silent } from "../store/samples.ts";
 import { startAgentTown } from "../support/agents.ts";
 import { callerAt, callerTokens } from "../support/caller.ts";

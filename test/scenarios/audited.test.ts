@@ -1,7 +1,7 @@
 // What is not recorded is a list; everything else that a person types is.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isJsonObject, listAt, textAt } from "../../src/core/json.ts";
+import { isJsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { ask, idOf, plant, released } from "../support/story.ts";
 import { ana, dev, startTown } from "../support/town.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
-import { momentText } from "../../src/core/zone.ts";
+import { momentText } from "../../src/core/time/zone.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { errorsOf, faultOnce, isWriteTo, plant, released, timePasses, writesFor } from "../support/story.ts";
 import { approve, ask, cardOf, cardSays, idOf, oneApproval, requestIn, saysOf, tell } from "../support/talk.ts";

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { appRights, website } from "../../demo/gitops/seed.ts";
 import { plantApps, startControllers } from "../../demo/gitops/start.ts";
-import { textAt } from "../../src/core/json.ts";
+import { textAt } from "../../src/core/json/json.ts";
 import { becomes, gitOpsStory } from "../support/gitops-story.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTown } from "../support/linked.ts";

@@ -1,7 +1,7 @@
 // Grafana from Slack: dashboards with the place filled in, a link under a diagnosis, and an annotation of a change that ran.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { at, type Json, listAt, textAt } from "../../src/core/json.ts";
+import { at, type Json, listAt, textAt } from "../../src/core/json/json.ts";
 import { standIn } from "../../src/integrations/grafana/stand-in.ts";
 import { sharedTown } from "../support/shared-town.ts";
 import { serveStandIn } from "../support/stood-in.ts";

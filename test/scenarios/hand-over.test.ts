@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { TEAM } from "../../demo/slack/seed.ts";
-import type { IdentityConfig } from "../../src/core/config.ts";
+import type { IdentityConfig } from "../../src/core/config/config.ts";
 import { openBrowser } from "../support/browser.ts";
 import { granted, hears, startGranting } from "../support/granting.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import type { AnyAction } from "../../src/core/action.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { flagName } from "../../src/dispatch/parse/usage.ts";

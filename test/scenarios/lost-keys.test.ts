@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { keyNames, missingKeys } from "../../src/files/lost-keys.ts";
+import { keyNames, missingKeys } from "../../src/core/files/lost-keys.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { cardOf, requestIn, tell } from "../support/talk.ts";
 import { ana, ben, startTown, type Town } from "../support/town.ts";

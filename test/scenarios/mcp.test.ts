@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { Client, type ClientOptions, StreamableHTTPClientTransport } from "@modelcontextprotocol/client";
 import { TasksClientExtension } from "@modelcontextprotocol/client/ext/tasks";
-import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { sharedAgentTown } from "../support/agents.ts";
 import { apart, callTool, refusalOf, resultOf, rpc, textOf, withTasks } from "../support/mcp.ts";
 import { approve, cardOf, tell, wordsOf } from "../support/talk.ts";

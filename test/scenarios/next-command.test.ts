@@ -5,7 +5,7 @@ import { runbookRule, runbookSections } from "../../demo/runbooks.ts";
 import { accessSection } from "../../demo/sign-in/section.ts";
 import { startDemoSystems, systemSections, systemsRule } from "../../demo/systems.ts";
 import { verbs } from "../../src/commands/index.ts";
-import { commandsIn } from "../../src/core/command-text.ts";
+import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { withNextCommand } from "../../src/dispatch/parse/next-command.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";

@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Bot } from "../../src/main.ts";
-import { type Family, families } from "../../src/metrics/families.ts";
-import { processFamilies } from "../../src/metrics/registry.ts";
+import type { Bot } from "../../src/app/start-bot.ts";
+import { type Family, families } from "../../src/app/metrics/families.ts";
+import { processFamilies } from "../../src/app/metrics/registry.ts";
 import { onDashboard, rules, tellingIn, wrongIn } from "../deploy/watched.ts";
 import { breakStore, mendStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -1,6 +1,6 @@
 // Operators from Slack, on the broker in memory.
 import { test } from "node:test";
-import { systemClock } from "../../src/clock.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../src/integrations/nats/stand-in.ts";
 import { operatorStory } from "../integrations/operators/story.ts";
 

@@ -1,7 +1,7 @@
 // The policy's words in the whole bot: limits, tickets, hours and conditions, as people meet them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "../../src/clock.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { ask, cardSays, idOf, saysOf, tell } from "../support/talk.ts";
 import { ana, ben, eve, startTown } from "../support/town.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { queryWorkers, seedQueryCluster } from "../../demo/cluster/seed/query-cluster.ts";
-import { numberAt } from "../../src/core/json.ts";
+import { numberAt } from "../../src/core/json/json.ts";
 import { standIn } from "../../src/integrations/query-engine/stand-in.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { accountUser, leap, letAccount, pace, runSays, withRunbooks } from "../support/procedures.ts";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestId } from "../../src/core/ids.ts";
-import { requestTrace } from "../../src/tracing/request-trace.ts";
+import { requestTrace } from "../../src/app/tracing/request-trace.ts";
 import { ask, idOf, until } from "../support/story.ts";
 import { ana, ben, finn, startTown } from "../support/town.ts";
-import { type CollectedSpan, startCollector } from "../tracing/collector.ts";
+import { type CollectedSpan, startCollector } from "../app/tracing/collector.ts";
 
 test("command, plan, votes, execution, write and verification are one story, also when the bot was started anew in between", async (t) => {
   const collector = await startCollector();

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { inspect } from "node:util";
-import { clockRefusal } from "../../src/main/database.ts";
+import { clockRefusal } from "../../src/app/database.ts";
 import { addressIn } from "../../src/store/postgres/address.ts";
 import { numbered, parserOf, tablesIn } from "../../src/store/postgres/dialect.ts";
 import { faultOf, isUnavailable } from "../../src/store/postgres/faults.ts";

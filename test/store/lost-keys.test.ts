@@ -4,7 +4,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
-import { acceptedKeys, acceptKeysFile } from "../../src/files/lost-keys.ts";
+import { acceptedKeys, acceptKeysFile } from "../../src/core/files/lost-keys.ts";
 import { random, requestId, sampleRequest, temporaryDirectory, temporaryStore } from "./samples.ts";
 
 const secretPlan = { ...sampleRequest().plan, sensitive: true };

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import pg from "pg";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import { postgresQueue } from "../../src/jobs/bullmq/postgres.ts";
-import { queueDatabaseOf } from "../../src/main/database.ts";
+import { queueDatabaseOf } from "../../src/app/database.ts";
 import { poolConfig } from "../../src/store/postgres/settings.ts";
 import { defaultLimits } from "../contracts/jobs.ts";
 import { freshDatabase, reached, settingsFor, sql, storeAt } from "../postgres/fresh.ts";

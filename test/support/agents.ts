@@ -12,10 +12,10 @@ import { agentsSection, identitySection, impersonationLines } from "../../demo/s
 import { startDemoSignIn } from "../../demo/sign-in/start.ts";
 import { sealRecord } from "../../src/audit/chain.ts";
 import { readConfig } from "../../src/cli/settings.ts";
-import { systemClock } from "../../src/clock.ts";
-import { type AgentScope, agentScopes } from "../../src/core/agent.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import { type AgentScope, agentScopes } from "../../src/core/records/agent.ts";
 import { newNonce } from "../../src/core/ids.ts";
-import { acceptFile, acceptLine } from "../../src/main/policy.ts";
+import { acceptFile, acceptLine } from "../../src/app/policy.ts";
 import { openStore } from "../../src/store/open.ts";
 import { silent } from "../store/samples.ts";
 import { ana, ben, chloe, dev, type Ending, eve, finn, startTown, type Town, type TownOptions } from "./town.ts";

@@ -7,7 +7,7 @@ import { Worker } from "node:worker_threads";
 import pg from "pg";
 import { rereading } from "../../demo/bot.ts";
 import type { Pace } from "../../src/integrations/slack/outbox/pace.ts";
-import { type Bot, startBot } from "../../src/main.ts";
+import { type Bot, startBot } from "../../src/app/start-bot.ts";
 import type { NumberedErrand, WorkerReply } from "../../src/store/messages.ts";
 import { JumpClock } from "./jump-clock.ts";
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseAllDocuments } from "yaml";
-import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json.ts";
+import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 
 const [action, name = "", base = "", ...flags] = process.argv.slice(2);
 if (action !== "rollback") throw new Error(`the fake helm has no command ${action}`);

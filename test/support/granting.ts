@@ -4,7 +4,7 @@ import type { SampleCluster } from "../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import type { RequestId } from "../../src/core/ids.ts";
-import type { Bot, BotOptions } from "../../src/main.ts";
+import type { Bot, BotOptions } from "../../src/app/start-bot.ts";
 import { JumpClock } from "./jump-clock.ts";
 import { breathMs } from "./story.ts";
 import { approve, ask, cardSays, idOf, wordsOf } from "./talk.ts";

@@ -1,5 +1,5 @@
 // A process whose main loop stands still when it is told to, with the operations listener of the bot beside it.
-import { listenForOperations } from "../../src/server/operations/listen.ts";
+import { listenForOperations } from "../../src/app/operations/listen.ts";
 import { silent } from "../store/samples.ts";
 
 const listener = await listenForOperations({

@@ -1,7 +1,7 @@
 // A thread of kept-threads.ts: does for one store or listener after another what their own thread does.
 import { once } from "node:events";
 import { type MessagePort, parentPort } from "node:worker_threads";
-import type { ListenerOrders } from "../../src/server/operations/messages.ts";
+import type { ListenerOrders } from "../../src/app/operations/messages.ts";
 import type { WorkerOrders } from "../../src/store/messages.ts";
 
 export type Begin =
@@ -20,7 +20,7 @@ async function store(orders: WorkerOrders): Promise<boolean> {
 }
 
 async function listener(orders: ListenerOrders): Promise<boolean> {
-  const { hear, serve } = await import("../../src/server/operations/serve.ts");
+  const { hear, serve } = await import("../../src/app/operations/serve.ts");
   const server = serve(orders);
   await new Promise<void>((ended) => port.on("message", (message) => (message === "end" ? ended() : hear(message))));
   await new Promise((closed) => server.close(closed).closeAllConnections());

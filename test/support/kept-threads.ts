@@ -10,7 +10,7 @@ type Kind = Begin["begin"];
 const { Worker } = threads;
 const kinds = new Map<string, Kind>([
   [new URL("../../src/store/worker.ts", import.meta.url).href, "store"],
-  [new URL("../../src/server/operations/worker.ts", import.meta.url).href, "listener"],
+  [new URL("../../src/app/operations/worker.ts", import.meta.url).href, "listener"],
 ]);
 const free: Readonly<Record<Kind, threads.Worker[]>> = { store: [], listener: [] };
 

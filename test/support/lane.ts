@@ -18,7 +18,7 @@ const timeout = 600_000;
 /** These are about how threads start, hang and end. */
 const withOwnThreads = [
   "test/store/faults.test.ts",
-  "test/server/operations.test.ts",
+  "test/app/server/operations.test.ts",
   "test/scenarios/operations.test.ts",
 ];
 

@@ -1,6 +1,6 @@
 // MCP by hand, for what a well-behaved client would not send, and the parts of an answer.
 import assert from "node:assert/strict";
-import { at, type Json, type JsonObject, textAt } from "../../src/core/json.ts";
+import { at, type Json, type JsonObject, textAt } from "../../src/core/json/json.ts";
 
 export interface Speaker {
   readonly url: string;

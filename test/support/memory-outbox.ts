@@ -1,5 +1,5 @@
 // The outbox part of a store in memory, with the rules of its port, for tests of what sends it.
-import type { OutboxListener, OutboxMessage, OutboxRow, SentMessage } from "../../src/core/outbox.ts";
+import type { OutboxListener, OutboxMessage, OutboxRow, SentMessage } from "../../src/core/records/outbox.ts";
 import type { OutboxReads } from "../../src/core/ports/store.ts";
 
 export interface MemoryOutbox extends OutboxReads, OutboxListener {

@@ -11,7 +11,7 @@ import { DEMO_ACCOUNT } from "../../demo/runbooks.ts";
 import { startPortal } from "../../demo/secrets/start.ts";
 import { clusterGroup } from "../../demo/sign-in/section.ts";
 import { seedSpark } from "../../demo/spark/seed.ts";
-import { type JsonObject, listAt, mapAt, textAt } from "../../src/core/json.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import {
   annotationsWith,
   argoHelmWith,

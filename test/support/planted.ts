@@ -1,5 +1,5 @@
 // A marked password in each place where people keep one.
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 
 /** It has no shape of its own: only its place shows that it is a secret. */
 export const marker = "Qz7plantedX4";

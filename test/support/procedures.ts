@@ -1,7 +1,7 @@
 // A town with runbooks and an account for them, and the reading of a run's message.
 
 import { stringify } from "yaml";
-import { numberAt } from "../../src/core/json.ts";
+import { numberAt } from "../../src/core/json/json.ts";
 import { allSent } from "../faults/history/idle.ts";
 import type { JumpClock } from "./jump-clock.ts";
 import { approve, ask, idOf, oneApproval, wordsOf } from "./talk.ts";

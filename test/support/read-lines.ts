@@ -1,5 +1,5 @@
 // The first lines of a body that may never end, each a JSON value.
-import type { Json } from "../../src/core/json.ts";
+import type { Json } from "../../src/core/json/json.ts";
 
 /** Fewer where the body ends before; then it is left. */
 export async function readLines(body: AsyncIterable<Uint8Array>, count: number): Promise<Json[]> {

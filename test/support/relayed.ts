@@ -5,7 +5,7 @@ import type { TestContext } from "node:test";
 import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { credentialsOf } from "../../src/cli/agent/credentials.ts";
 import { relay } from "../../src/cli/agent/relay.ts";
-import { type JsonObject, textAt } from "../../src/core/json.ts";
+import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import { eventually } from "./hand-clock.ts";
 
 export function startRelay(t: TestContext, env: NodeJS.ProcessEnv, address?: string) {

@@ -1,10 +1,10 @@
 // The Kubernetes adapter on a scripted server and a clock moved by hand, and the one Deployment that tests talk about.
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
-import type { ImpersonationConfig } from "../../src/core/config.ts";
+import type { ImpersonationConfig } from "../../src/core/config/config.ts";
 import { asClusterName } from "../../src/core/ids.ts";
-import type { JsonObject } from "../../src/core/json.ts";
-import type { Kind, ObjectRef } from "../../src/core/kube.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
+import type { Kind, ObjectRef } from "../../src/core/kube/kube.ts";
 import { humanOf, type Person } from "../../src/core/person.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
 import { type OpenClusters, openClusters } from "../../src/integrations/kubernetes/clusters.ts";

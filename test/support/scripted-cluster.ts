@@ -5,9 +5,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ClusterConfig } from "../../src/core/config.ts";
+import type { ClusterConfig } from "../../src/core/config/config.ts";
 import { asClusterName } from "../../src/core/ids.ts";
-import type { JsonObject } from "../../src/core/json.ts";
+import type { JsonObject } from "../../src/core/json/json.ts";
 
 export interface Heard {
   readonly method: string;

@@ -3,7 +3,7 @@ import { createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LocalSlack, LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
-import { message } from "../../src/core/message.ts";
+import { message } from "../../src/core/messages/message.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Log, LogFields } from "../../src/core/ports/log.ts";
 import type { CardOrigin, CommandInput, Origin, Reply, Surface, VoteInput } from "../../src/core/ports/surface.ts";

@@ -1,8 +1,8 @@
 // What tired people make of a verb's examples: a word left out, a misspelled name, a wrong flag, a wrong number or duration.
 import { verbs } from "../../src/commands/index.ts";
-import type { AnyAction } from "../../src/core/action.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { verbWord } from "../../src/core/verb-words.ts";
+import { verbWord } from "../../src/core/verbs/verb-words.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { flagName } from "../../src/dispatch/parse/usage.ts";

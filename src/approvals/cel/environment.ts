@@ -1,10 +1,10 @@
 // The values that conditions are evaluated over, made of a question; what is not known is left out, so that asking fails.
 
 import type { CelInput } from "@bufbuild/cel";
-import type { Asker, Place, Question } from "../../core/policy.ts";
-import { weekdays } from "../../core/weekdays.ts";
-import { localTime } from "../freeze.ts";
-import { planNumbers } from "../plan-numbers.ts";
+import type { Asker, Place, Question } from "../../core/policy/policy.ts";
+import { weekdays } from "../../core/time/weekdays.ts";
+import { localTime } from "../freezes/freeze.ts";
+import { planNumbers } from "../policy/plan-numbers.ts";
 import type { Values } from "./expression.ts";
 
 const made = new WeakMap<Question, Values>();

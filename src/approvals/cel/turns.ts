@@ -1,6 +1,6 @@
 // When an expression over `now` may change its answer, whatever else it is about.
-import type { Condition } from "../../core/policy.ts";
-import { datesOf, momentOf, type Span } from "../local-time.ts";
+import type { Condition } from "../../core/policy/policy.ts";
+import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
 import { nowValue } from "./environment.ts";
 import { type Expr, type Expression, type Outcome, partsOf, readExpression } from "./expression.ts";
 

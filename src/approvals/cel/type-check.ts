@@ -1,5 +1,5 @@
 // Is an expression right before anything is known? Names, fields, types and words are checked when the policy is loaded.
-import { compilePattern } from "../reason.ts";
+import { compilePattern } from "../policy/reason.ts";
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
 import {

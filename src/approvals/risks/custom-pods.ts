@@ -1,5 +1,5 @@
 // Pods that custom resources describe in words of their own: Argo's templates, Tekton's steps, the settings of operators.
-import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { isCustom } from "./catalogue/index.ts";
 import { type RiskFamily, sameJson } from "./fact.ts";
 import type { PodSpec } from "./pod-specs.ts";

@@ -1,9 +1,9 @@
 // How risk facts are written down.
-import { canonicalJson } from "../../core/digest.ts";
-import { at, type Json } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import type { PreviewedChange } from "../../core/plan.ts";
-import type { RiskFact, RiskKind } from "../../core/risk.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { at, type Json } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 
 /** One family of facts: looks at the object before and after the dry run, never at the manifest that was typed. */
 export type RiskFamily = (change: PreviewedChange) => readonly RiskFact[];

@@ -1,5 +1,5 @@
 // The hosts that a way into the cluster answers for, as gateways and their routes write them.
-import { isJsonObject, type Json, type JsonObject } from "../../core/json.ts";
+import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 
 /** Below `spec`. Names of services behind the way in stand elsewhere and are no hosts of it. */
 const places = [

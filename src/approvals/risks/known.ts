@@ -1,6 +1,6 @@
 // Whether a pod was as risky before the change: a label on an old privileged DaemonSet brings no risk of its own.
-import type { Json } from "../../core/json.ts";
-import type { RiskFact, RiskKind } from "../../core/risk.ts";
+import type { Json } from "../../core/json/json.ts";
+import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import { sameJson } from "./fact.ts";
 import { accountReasons, nodeSpaces, taggedImages } from "./pod-reasons.ts";
 import { containersOf, type PodSpec } from "./pod-specs.ts";

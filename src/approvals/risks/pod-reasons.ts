@@ -1,5 +1,5 @@
 // Why a pod is a risk, beside what the Pod Security Standards say: its node's namespaces, its service account, its images.
-import { at, listAt, textAt } from "../../core/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
 import { containersOf, type PodSpec } from "./pod-specs.ts";
 
 export function nodeSpaces({ spec }: PodSpec): readonly string[] {

@@ -1,5 +1,5 @@
 // The restricted level of the Pod Security Standards, beyond baseline.
-import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { texts } from "./fact.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";
 

@@ -1,5 +1,5 @@
 // Contents of Secrets that change: which keys, never what.
-import { at, isJsonObject, type Json } from "../../core/json.ts";
+import { at, isJsonObject, type Json } from "../../core/json/json.ts";
 import { fact, isKind, type RiskFamily, sameJson } from "./fact.ts";
 
 /** Values arrive replaced by tags that differ exactly when the values do. */

@@ -1,6 +1,6 @@
 // Every event code with its schema and examples, and what is not recorded at all.
 
-import type { AuditCode } from "../../core/audit.ts";
+import type { AuditCode } from "../../core/records/audit.ts";
 import type { EventKind } from "./event-kind.ts";
 import { askingEvents } from "./of-asking.ts";
 import { botEvents } from "./of-bot.ts";

@@ -1,6 +1,6 @@
 // The JSON Schema (2020-12) of an audit record, per event code.
-import { type AuditCode, auditCodes } from "../../core/audit.ts";
-import type { JsonObject } from "../../core/json.ts";
+import { type AuditCode, auditCodes } from "../../core/records/audit.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import { assurances } from "../../core/person.ts";
 import { eventKinds } from "./index.ts";
 

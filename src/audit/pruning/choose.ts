@@ -1,10 +1,10 @@
 // Which of the old records may lose their words: pure, and no for whatever is not certain.
 
-import type { AuditRecord } from "../../core/audit.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { textAt } from "../../core/json.ts";
-import { settingChanges } from "../../core/plan.ts";
-import { awaitsFollowUp, type Request } from "../../core/request.ts";
+import { textAt } from "../../core/json/json.ts";
+import { settingChanges } from "../../core/records/plan.ts";
+import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 
 /** What is alive, as of now. */
 export interface Alive {

@@ -1,5 +1,5 @@
 // How far earlier prunings came in the log, so that the next one does not read it from its start: a hint, believed only where it fits.
-import { type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json.ts";
+import { type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { BlockTree } from "../block-tree.ts";
 import { parseSpans, type Span, spansOf, spanText } from "./spans.ts";
 

@@ -1,6 +1,6 @@
 // Sentences about access reviews. They name items by id: who has which access is for reviewers and auditors.
 
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import { quoted, saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";
 

@@ -1,6 +1,6 @@
 // Sentences about requests and the votes on them.
-import { listAt, textAt } from "../../core/json.ts";
-import { code } from "../../core/message.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import { code } from "../../core/messages/message.ts";
 import { lowerFirst, moment, quoted, saidIn, say } from "./say.ts";
 import type { Tell, Telling } from "./telling.ts";
 

@@ -1,5 +1,5 @@
 // Sentences about runbooks' runs and about schedules.
-import { type JsonObject, textAt } from "../../core/json.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";
 

@@ -1,10 +1,10 @@
 // Sentences about records: people by name, times as times, and other people's words as they are.
 
 import { accountPrefix } from "../../core/account.ts";
-import { agentWords } from "../../core/agent.ts";
-import type { AuditRecord } from "../../core/audit.ts";
-import { at, type Json, textAt } from "../../core/json.ts";
-import { bold, person, type Span, type Text, time } from "../../core/message.ts";
+import { agentWords } from "../../core/records/agent.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
+import { bold, person, type Span, type Text, time } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
 
 /** A sentence with spans and other texts in it. */

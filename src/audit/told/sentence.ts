@@ -1,8 +1,8 @@
 // One plain sentence for each record.
 
-import type { AuditCode, AuditRecord } from "../../core/audit.ts";
-import type { Span, Text } from "../../core/message.ts";
-import { visible } from "../../core/visible.ts";
+import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
+import type { Span, Text } from "../../core/messages/message.ts";
+import { visible } from "../../core/text/visible.ts";
 import { botTellings } from "./of-bot.ts";
 import { campaignTellings } from "./of-campaigns.ts";
 import { canaryTellings } from "./of-canaries.ts";

@@ -1,9 +1,9 @@
 // The bot as a person's own machine sees it: its address, what it says about signing in, and the one way to call it.
 
-import type { AgentScope } from "../../core/agent.ts";
-import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/agent-oauth.ts";
-import { type Json, numberAt, textAt } from "../../core/json.ts";
-import { jsonLimits, tryJson } from "../../core/read-json.ts";
+import type { AgentScope } from "../../core/records/agent.ts";
+import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/config/agent-oauth.ts";
+import { type Json, numberAt, textAt } from "../../core/json/json.ts";
+import { jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { WrongWords } from "../words.ts";
 

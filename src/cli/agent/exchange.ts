@@ -1,6 +1,6 @@
 // One JSON-RPC message to the bot's `/mcp` and what comes back, by MCP's Streamable HTTP binding.
-import { resourceOf } from "../../core/agent-oauth.ts";
-import { at, isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
+import { resourceOf } from "../../core/config/agent-oauth.ts";
+import { at, isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Answer, callBot, jsonIn } from "./bot.ts";
 import type { Credential } from "./credentials.ts";
 

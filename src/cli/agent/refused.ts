@@ -1,5 +1,5 @@
 // Why the bot did not answer a call, and what the person types next.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import { type Answer, jsonIn, printable, Trouble } from "./bot.ts";
 import type { Credential } from "./credentials.ts";
 

@@ -1,6 +1,6 @@
 // Passes a client's messages to the bot and the answers back, so that the tools exist once. It keeps nothing but the handshake.
 import { INTERNAL_ERROR, type JSONRPCMessage, type Transport } from "@modelcontextprotocol/server";
-import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { Trouble } from "./bot.ts";
 import type { Credential, Credentials } from "./credentials.ts";
 import { type Handshake, post, type Sent } from "./exchange.ts";

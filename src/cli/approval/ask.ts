@@ -1,14 +1,14 @@
 // `countersign approval ask`: asks, waits, and checks that the statement is the answer to this very question.
 import { randomUUID } from "node:crypto";
-import { systemClock as clock } from "../../clock.ts";
-import { parseOptions } from "../../core/cli-options.ts";
-import { digestOf } from "../../core/digest.ts";
-import { type Json, listAt, textAt } from "../../core/json.ts";
-import { readDuration } from "../../core/params.ts";
+import { systemClock as clock } from "../../core/time/system-clock.ts";
+import { parseOptions } from "../../core/text/cli-options.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
+import { readDuration } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { wrongKey } from "../../statements/asked.ts";
-import { checkStatement } from "../../statements/check.ts";
-import { keyPaths } from "../../statements/keys.ts";
+import { wrongKey } from "../../features/approval-service/model/asked.ts";
+import { checkStatement } from "../../features/approval-service/model/check.ts";
+import { keyPaths } from "../../features/approval-service/model/keys.ts";
 import type { CliRun } from "../commands.ts";
 import { refused } from "../output.ts";
 import { WrongWords } from "../words.ts";

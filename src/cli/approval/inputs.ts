@@ -1,10 +1,10 @@
 // What `approval ask` and `approval verify` read from files, and how they tell their verdict.
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { visible } from "../../core/visible.ts";
-import { askedLimits } from "../../statements/asked.ts";
-import type { Verdict } from "../../statements/check.ts";
-import { type Read, readStrictJson, wrong } from "../../statements/strict-json.ts";
+import { visible } from "../../core/text/visible.ts";
+import { askedLimits } from "../../features/approval-service/model/asked.ts";
+import type { Verdict } from "../../features/approval-service/model/check.ts";
+import { type Read, readStrictJson, wrong } from "../../features/approval-service/model/strict-json.ts";
 import { readInput } from "../input.ts";
 import { WrongWords } from "../words.ts";
 

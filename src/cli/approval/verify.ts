@@ -1,10 +1,10 @@
 // `countersign approval verify`: is this statement an approval of exactly this action? It calls nothing.
 
-import { systemClock } from "../../clock.ts";
-import { parseOptions } from "../../core/cli-options.ts";
-import { digestOf } from "../../core/digest.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { parseOptions } from "../../core/text/cli-options.ts";
+import { digestOf } from "../../core/json/digest.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { checkStatement } from "../../statements/check.ts";
+import { checkStatement } from "../../features/approval-service/model/check.ts";
 import type { CliRun } from "../commands.ts";
 import { refused } from "../output.ts";
 import { WrongWords } from "../words.ts";

@@ -1,6 +1,6 @@
 // Whether the bot may act as the accounts of its configuration, in each cluster.
 
-import type { Config } from "../../core/config.ts";
+import type { Config } from "../../core/config/config.ts";
 import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
 import { namesOf, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";

@@ -1,6 +1,6 @@
 // Whether the configured channels exist, the bot is in them, and nobody from elsewhere reads along.
-import type { Config } from "../../core/config.ts";
-import { at } from "../../core/json.ts";
+import type { Config } from "../../core/config/config.ts";
+import { at } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { type Check, type Finding, fail, ok, type Patient } from "./finding.ts";
 

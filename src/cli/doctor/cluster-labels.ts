@@ -1,5 +1,5 @@
 // Checks that an outside system's data can be told apart by cluster.
-import { defaultLabel, labelValues, mixedWarning, viewOf } from "../../core/cluster-scope.ts";
+import { defaultLabel, labelValues, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { nothing } from "../../integrations/system/log-search.ts";
 import type { OpenedInstance } from "../../integrations/system/open.ts";

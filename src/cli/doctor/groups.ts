@@ -1,5 +1,5 @@
 // Whether every group can be resolved, and whether somebody is in each that may have to approve.
-import type { GroupConfig, Need } from "../../core/policy.ts";
+import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
 import { failureOf } from "../../integrations/slack/failure.ts";

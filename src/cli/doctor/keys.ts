@@ -11,7 +11,7 @@ import {
   lostText,
   missingKeys,
   putBackText,
-} from "../../files/lost-keys.ts";
+} from "../../core/files/lost-keys.ts";
 import { hasRequests, storedHead, storedSetting } from "../../store/at-rest.ts";
 import { keyIn } from "../../store/keys.ts";
 import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/at-rest.ts";

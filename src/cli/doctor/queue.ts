@@ -2,7 +2,7 @@
 import type { ExaminedRedis } from "../../jobs/bullmq/examine.ts";
 import type { ExaminedSchema } from "../../jobs/bullmq/examine-postgres.ts";
 import { type RedisAddress, redisAddressIn } from "../../jobs/bullmq/redis-address.ts";
-import { queueDatabaseOf } from "../../main/database.ts";
+import { queueDatabaseOf } from "../../app/database.ts";
 import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
 
 const what = "queue";

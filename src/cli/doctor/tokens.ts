@@ -1,5 +1,5 @@
 // Whether Slack takes the tokens, and whether a way in is set.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { Examined } from "../../integrations/slack/examine.ts";
 import { type Finding, fail, ok } from "./finding.ts";
 

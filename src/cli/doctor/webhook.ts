@@ -1,10 +1,10 @@
 // Checks that Alertmanager's webhook has its token, and says which cluster an unlabelled alert gets.
-import { clusterOfLabels } from "../../core/cluster-scope.ts";
-import { webhookSenders } from "../../core/cluster-settings.ts";
-import type { Config } from "../../core/config.ts";
+import { clusterOfLabels } from "../../core/config/cluster-scope.ts";
+import { webhookSenders } from "../../core/config/cluster-settings.ts";
+import type { Config } from "../../core/config/config.ts";
 import { alertmanager } from "../../integrations/alertmanager/index.ts";
 import { configuredOf } from "../../integrations/system/open.ts";
-import { webhookToken } from "../../main/webhook.ts";
+import { webhookToken } from "../../app/webhook.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 const what = "alert webhook";

@@ -1,11 +1,11 @@
 // `access review keep` and `access review revoke`: a reviewer's answer about one item.
-import { defineOwn } from "../../core/action.ts";
-import type { KeepOrRevoke } from "../../core/campaign.ts";
-import { optionalRest, word } from "../../core/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import type { KeepOrRevoke } from "../../core/records/campaign.ts";
+import { optionalRest, word } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { visible } from "../../core/visible.ts";
-import { notice } from "../../incidents/words.ts";
-import { reasonIn } from "../parts/reason.ts";
+import { visible } from "../../core/text/visible.ts";
+import { notice } from "../../features/incidents/model/words.ts";
+import { reasonIn } from "../../core/verbs/reason.ts";
 
 const answering = (choice: KeepOrRevoke, summary: string) =>
   defineOwn({

@@ -1,15 +1,15 @@
 // `access review start`: asks a group to keep or revoke each grant and standing binding of a place.
-import { defineChange } from "../../core/action.ts";
-import { type CampaignTerms, campaignItemsMost, campaignPlace, withoutAnswer } from "../../core/campaign.ts";
-import { checkNeeds } from "../../core/check.ts";
-import { digestOf } from "../../core/digest.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { type CampaignTerms, campaignItemsMost, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
+import { checkNeeds } from "../../core/verbs/check.ts";
+import { digestOf } from "../../core/json/digest.ts";
 import { asGroupName } from "../../core/ids.ts";
-import { flag, flagOf, readDuration, said, word } from "../../core/params.ts";
-import { plainTime } from "../../core/plain-text.ts";
+import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
+import { plainTime } from "../../core/messages/plain-text.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { acrossParams, targetsAcross } from "../parts/across-clusters.ts";
-import { draft } from "../parts/change.ts";
-import { gatherAccess } from "./parts/gather.ts";
+import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
+import { draft } from "../../changes/drafts/change.ts";
+import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
 
 const example = "access review start platform -n shop for 7d --unanswered keep";
 const dayMs = 86_400_000;

@@ -1,7 +1,7 @@
 // `access review stop`: ends the review before its deadline.
-import { defineOwn } from "../../core/action.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { notice } from "../../incidents/words.ts";
+import { notice } from "../../features/incidents/model/words.ts";
 
 export const stopAccessReview = defineOwn({
   name: "access review stop",

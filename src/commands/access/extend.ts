@@ -6,25 +6,25 @@ import {
   leastTokenMs,
   type PlannedAccess,
   type RoleConfig,
-} from "../../core/access.ts";
-import { defineChange } from "../../core/action.ts";
-import { type JsonObject, textAt } from "../../core/json.ts";
-import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube.ts";
-import { membershipChange } from "../../core/membership.ts";
-import { durationText, durationWord, readDuration, said, wordOf } from "../../core/params.ts";
-import type { Draft, Invocation, ObjectChange } from "../../core/plan.ts";
+} from "../../core/records/access.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import { membershipChange } from "../../core/records/membership.ts";
+import { durationText, durationWord, readDuration, said, wordOf } from "../../core/verbs/params.ts";
+import type { Draft, Invocation, ObjectChange } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { accessesOf, type RightsRule } from "../../core/rights.ts";
+import { accessesOf, type RightsRule } from "../../core/kube/rights.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
-import { patchGrants } from "../cluster/parts/access.ts";
-import { draft, mergePatch } from "../parts/change.ts";
-import { findRequest } from "../parts/find-request.ts";
-import { clusterOf, type Live } from "../parts/live.ts";
-import { boundRules, roleNamed } from "./parts/catalogue-role.ts";
-import { findGrant, grantAgain, grantWords, readGrantId } from "./parts/find-grant.ts";
-import { expiresAfter } from "./parts/grant-objects.ts";
-import { rightsLines } from "./parts/rights.ts";
+import { patchGrants } from "../cluster/rights/access.ts";
+import { draft, mergePatch } from "../../changes/drafts/change.ts";
+import { findRequest } from "../../core/verbs/find-request.ts";
+import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
+import { findGrant, grantAgain, grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
+import { expiresAfter } from "../../changes/grants/grant-objects.ts";
+import { rightsLines } from "../../features/access/model/rights.ts";
 
 const forWords = { usage: "DURATION", summary: "how much longer: 30m, 1h" };
 

@@ -1,11 +1,11 @@
 // `grants`: who has access for a time now, or will have it, and until when.
-import type { Grant } from "../../core/access.ts";
-import { defineRead } from "../../core/action.ts";
-import { message } from "../../core/message.ts";
-import { optionalWordOf } from "../../core/params.ts";
+import type { Grant } from "../../core/records/access.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { message } from "../../core/messages/message.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { grantParts } from "../render/grant.ts";
-import { granteeOf, readPerson } from "./parts/grantee.ts";
+import { grantParts } from "../../changes/render/grant.ts";
+import { granteeOf, readPerson } from "../../features/access/model/grantee.ts";
 
 const most = 100;
 

@@ -1,7 +1,7 @@
 // `reviews`: uses of break-glass and what was said of them, those that still wait first.
-import { defineRead } from "../../core/action.ts";
-import type { Review } from "../../core/break-glass.ts";
-import { code, message, type Part, type Piece, person, time } from "../../core/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Review } from "../../core/records/break-glass.ts";
+import { code, message, type Part, type Piece, person, time } from "../../core/messages/message.ts";
 
 const most = 20;
 

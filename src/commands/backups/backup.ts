@@ -1,17 +1,17 @@
 // `backup`: one backup now, made as its schedule would make it, and followed to its end.
 
-import { type Asking, defineChange } from "../../core/action.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
-import type { Draft } from "../../core/plan.ts";
+import { type Asking, defineChange } from "../../core/verbs/action.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
+import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, spoken } from "../parts/change.ts";
-import { jobDraft } from "../parts/job-from.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../parts/made-from.ts";
-import { whyHeld } from "../quality/parts/holds.ts";
-import { postgresBackup } from "./parts/cloudnative-pg.ts";
-import { backupLabel, sourceKinds, systemLabelOf } from "./parts/system.ts";
-import { veleroBackup } from "./parts/velero.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import { jobDraft } from "../../changes/drafts/job-from.ts";
+import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { whyHeld } from "../../features/quality/model/holds.ts";
+import { postgresBackup } from "./providers/cloudnative-pg.ts";
+import { backupLabel, sourceKinds, systemLabelOf } from "./providers/system.ts";
+import { veleroBackup } from "./providers/velero.ts";
 
 /** Kubernetes' role `view` covers no custom resources, so following one takes rights too. */
 const createAndFollow = ["create", "get", "list", "watch"];

@@ -1,12 +1,12 @@
 // `checks`: runs a set of routine checks and answers with one digest.
-import { type Asking, defineRead } from "../../core/action.ts";
-import { type Check, checkNeeds, checkSets } from "../../core/check.ts";
-import { fullName } from "../../core/kube.ts";
-import { flag, flagOf, optionalWordOf, scope, wholeNumber } from "../../core/params.ts";
+import { type Asking, defineRead } from "../../core/verbs/action.ts";
+import { type Check, checkNeeds, checkSets } from "../../core/verbs/check.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { flag, flagOf, optionalWordOf, scope, wholeNumber } from "../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { digestOf, shortHash } from "./parts/digest.ts";
-import { placeText } from "./parts/mends.ts";
-import { render, type Shown } from "./parts/render.ts";
+import { digestOf, shortHash } from "./findings/digest.ts";
+import { placeText } from "./findings/mends.ts";
+import { render, type Shown } from "./findings/render.ts";
 import { allChecks } from "./topics/index.ts";
 
 const names = [...checkSets, ...allChecks.map(({ name }) => name)].join(", ");

@@ -1,6 +1,6 @@
 // `changes`: what changed here of late, newest first, for whoever is called at night.
-import { defineRead } from "../../core/action.ts";
-import { flagOf, readDuration, scope, withExample } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
 import { changesKeptMs, type SeenChanges } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Own, ownChanges } from "./changes/own.ts";

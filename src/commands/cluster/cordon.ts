@@ -1,12 +1,12 @@
 // `cordon`: a node takes no new pods, as kubectl does it; what runs there keeps running.
-import { defineChange } from "../../core/action.ts";
-import { at } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../parts/change.ts";
-import { clusterOf, type Live, readLive } from "../parts/live.ts";
-import { noneLeft, othersNotes, othersThatTakePods } from "./parts/other-nodes.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { noneLeft, othersNotes, othersThatTakePods } from "./nodes/other-nodes.ts";
 
 interface Facts {
   readonly live: Live;

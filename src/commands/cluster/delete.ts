@@ -1,14 +1,14 @@
 // `delete`: one object is deleted, guarded by its uid.
-import { defineChange } from "../../core/action.ts";
-import { listAt, textAt } from "../../core/json.ts";
-import { fullName, type KubeObject, kindTitle, pathOf } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject, kindTitle, pathOf } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
-import { draft, spoken } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { noNeighbours } from "./parts/neighbours.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 
 const deletionWithinMs = 10 * 60_000;
 

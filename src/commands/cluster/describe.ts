@@ -1,16 +1,16 @@
 // `describe`: one object with its recent events, as a page of its kind or as YAML; secret values never.
 import { randomBytes } from "node:crypto";
-import { defineRead } from "../../core/action.ts";
-import { mapAt } from "../../core/json.ts";
-import { fullName, type KubeObject } from "../../core/kube.ts";
-import { code, message, type Part } from "../../core/message.ts";
-import { onOff, target } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { mapAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { code, message, type Part } from "../../core/messages/message.ts";
+import { onOff, target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
-import { clusterOf, type Live, readLive } from "../parts/live.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { pageOf } from "./pages/index.ts";
-import { type Events, eventColumns, eventRow, listEvents } from "./parts/events.ts";
+import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";
 
 interface Facts {
   readonly live: Live;

@@ -1,24 +1,24 @@
 // `diagnose`: what is wrong with a workload, a namespace, a node or a cluster, since when, and the way out.
 
-import { defineRead } from "../../core/action.ts";
-import type { Attachment } from "../../core/message.ts";
-import { onOff, scope, type Target } from "../../core/params.ts";
-import type { Picture } from "../../core/picture.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Attachment } from "../../core/messages/message.ts";
+import { onOff, scope, type Target } from "../../core/verbs/params.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { ownTurn } from "../../core/turns.ts";
-import { waitingFor } from "../../core/waiting.ts";
-import { type Diagnosis, diagnose as judge } from "../../diagnosis/diagnose.ts";
-import { momentsIn } from "../../diagnosis/moments.ts";
+import { ownTurn } from "../../core/async/turns.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
+import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
+import { momentsIn } from "../diagnose/moments.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
-import { clusterOf } from "../parts/live.ts";
-import { clusterFor } from "../parts/place.ts";
-import { collect } from "./diagnosis/collect.ts";
-import { usedChanges } from "./diagnosis/of-changes.ts";
-import { linksTo, type Page, pagesAbout } from "./diagnosis/pages.ts";
-import { render } from "./diagnosis/render.ts";
-import { signalsAbout } from "./diagnosis/signals.ts";
-import { asPolicyLets } from "./diagnosis/without-logs.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { clusterFor } from "../../kubernetes/live/place.ts";
+import { collect } from "../diagnose/gather/collect.ts";
+import { usedChanges } from "../diagnose/gather/of-changes.ts";
+import { linksTo, type Page, pagesAbout } from "../../features/incidents/model/related-pages.ts";
+import { render } from "../diagnose/gather/render.ts";
+import { signalsAbout } from "../diagnose/gather/signals.ts";
+import { asPolicyLets } from "../diagnose/gather/without-logs.ts";
 
 export interface Seen {
   readonly cluster: string;

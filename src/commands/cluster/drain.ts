@@ -1,16 +1,16 @@
 // `drain`: a node is cordoned and its pods are evicted, one after another, as kubectl does it.
-import { defineChange } from "../../core/action.ts";
-import { at, numberAt } from "../../core/json.ts";
-import { fullName, isEviction, type KubeObject } from "../../core/kube.ts";
-import { onOff, target } from "../../core/params.ts";
-import { objectChanges } from "../../core/plan.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at, numberAt } from "../../core/json/json.ts";
+import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
+import { onOff, target } from "../../core/verbs/params.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Drained, evictionWithinMs, type Fate, fateOf } from "../../kubernetes/drain.ts";
-import { draft, patchOf, spoken } from "../parts/change.ts";
-import { clusterOf, type Live, readLive } from "../parts/live.ts";
-import { blockedRisks, evictionOf, evictionRisks, guardedLast, type Leaving, twiceGuarded } from "./parts/evictions.ts";
-import { noneLeft, othersNotes, othersThatTakePods } from "./parts/other-nodes.ts";
-import { budgetsOf, type PodsOnNode, placed, podsOnNode } from "./parts/pods-on-node.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { blockedRisks, evictionOf, evictionRisks, guardedLast, type Leaving, twiceGuarded } from "./nodes/evictions.ts";
+import { noneLeft, othersNotes, othersThatTakePods } from "./nodes/other-nodes.ts";
+import { budgetsOf, type PodsOnNode, placed, podsOnNode } from "./nodes/pods-on-node.ts";
 
 interface Facts extends PodsOnNode {
   readonly live: Live;

@@ -1,12 +1,12 @@
 // `events`: what Kubernetes says happened, newest first.
-import { defineRead } from "../../core/action.ts";
-import { message, type Part } from "../../core/message.ts";
-import { flagOf, onOff, readDuration, scope, type Target, withExample } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { message, type Part } from "../../core/messages/message.ts";
+import { flagOf, onOff, readDuration, scope, type Target, withExample } from "../../core/verbs/params.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { clusterOf } from "../parts/live.ts";
-import { clusterFor } from "../parts/place.ts";
-import { type Events, eventColumns, eventRow, listEvents } from "./parts/events.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { clusterFor } from "../../kubernetes/live/place.ts";
+import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";
 
 const since = { usage: "DURATION", summary: "how far back, for example 15m; Kubernetes keeps an hour" };
 

@@ -1,13 +1,13 @@
 // `get`: objects as kubectl prints them, by the server's own table. Secrets show names and ages only, as the server's table does.
-import { defineRead } from "../../core/action.ts";
-import type { Kind } from "../../core/kube.ts";
-import { message, type Part } from "../../core/message.ts";
-import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Kind } from "../../core/kube/kube.ts";
+import { message, type Part } from "../../core/messages/message.ts";
+import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../parts/place.ts";
-import { chosenBy } from "./parts/chosen-by.ts";
-import { readSelector } from "./parts/label-selector.ts";
+import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { chosenBy } from "../../kubernetes/chosen-by.ts";
+import { readSelector } from "./workloads/label-selector.ts";
 
 const most = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };
 const kindWords = { usage: "KIND[/NAME]", summary: "any kind the cluster knows, with kubectl's short names" };

@@ -1,19 +1,19 @@
 // `restart`: every pod of a workload is replaced, by kubectl's own annotation on the pod template.
-import { defineChange } from "../../core/action.ts";
-import { at, textAt } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at, textAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../parts/change.ts";
-import { patchRollouts } from "../rollouts/parts/plan.ts";
-import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
-import { restartAtOf, restartRollout } from "../rollouts/parts/restarting.ts";
-import { useRollout } from "../rollouts/parts/use-rollout.ts";
-import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
-import { patchWorkloads } from "./parts/access.ts";
-import { heldBack, rolloutOf } from "./parts/rollout.ts";
-import { templateFacts } from "./parts/template-facts.ts";
-import { workloads } from "./parts/workloads.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { restartAtOf, restartRollout } from "../rollouts/argo/restarting.ts";
+import { useRollout } from "../rollouts/argo/use-rollout.ts";
+import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { patchWorkloads } from "./rights/access.ts";
+import { heldBack, rolloutOf } from "../../changes/drafts/rollout.ts";
+import { templateFacts } from "./workloads/template-facts.ts";
+import { workloads } from "./workloads/workloads.ts";
 
 /** kubectl: pkg/polymorphichelpers/objectrestarter.go */
 const annotation = "kubectl.kubernetes.io/restartedAt";

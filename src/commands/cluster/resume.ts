@@ -1,20 +1,20 @@
 // `resume`: a paused Deployment's rollout goes on.
 
-import { defineChange } from "../../core/action.ts";
-import { at } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { claimsOf } from "../../kubernetes/gitops/claims.ts";
-import { boundTo, draft, patchOf, spoken } from "../parts/change.ts";
-import { resumeRollout } from "../rollouts/parts/pausing.ts";
-import { patchRollouts } from "../rollouts/parts/plan.ts";
-import { isRollout, oneRollout } from "../rollouts/parts/read.ts";
-import { useRollout } from "../rollouts/parts/use-rollout.ts";
-import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
-import { patchDeployments } from "./parts/access.ts";
-import { templateFacts } from "./parts/template-facts.ts";
-import { pausable } from "./parts/workloads.ts";
+import { boundTo, draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { resumeRollout } from "../rollouts/argo/pausing.ts";
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { useRollout } from "../rollouts/argo/use-rollout.ts";
+import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { patchDeployments } from "./rights/access.ts";
+import { templateFacts } from "./workloads/template-facts.ts";
+import { pausable } from "./workloads/workloads.ts";
 
 export const resume = defineChange({
   name: "resume",

@@ -1,9 +1,9 @@
 // `rollback`: back to an earlier revision, by kubectl's own algorithm for each kind of workload.
-import { defineChange } from "../../core/action.ts";
-import { at, type Json, listAt, mapAt } from "../../core/json.ts";
-import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube.ts";
-import { flagOf, target, wholeNumber } from "../../core/params.ts";
-import { type ObjectChange, objectChanges } from "../../core/plan.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
+import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube/kube.ts";
+import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
+import { type ObjectChange, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import {
   imagesOf,
@@ -16,16 +16,16 @@ import {
 } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { meaningOf, sameMeaning } from "../../kubernetes/normalise.ts";
-import { badRevisionRisks } from "../parts/bad-revision.ts";
-import { draft, jsonPatch, spoken, strategicMerge } from "../parts/change.ts";
-import { checkRolledOut, useRollout } from "../rollouts/parts/use-rollout.ts";
-import { readWithRollouts, type WorkloadWithRollouts } from "../rollouts/parts/workload-ref.ts";
-import { patchWorkloads } from "./parts/access.ts";
-import { listMarkedRevisions } from "./parts/bad-revisions.ts";
-import type { Workload } from "./parts/neighbours.ts";
-import { rolloutOf } from "./parts/rollout.ts";
-import { templateFacts } from "./parts/template-facts.ts";
-import { workloads } from "./parts/workloads.ts";
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { draft, jsonPatch, spoken, strategicMerge } from "../../changes/drafts/change.ts";
+import { checkRolledOut, useRollout } from "../rollouts/argo/use-rollout.ts";
+import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { patchWorkloads } from "./rights/access.ts";
+import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
+import type { Workload } from "../../kubernetes/live/neighbours.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { templateFacts } from "./workloads/template-facts.ts";
+import { workloads } from "./workloads/workloads.ts";
 
 const revision = {
   usage: "REVISION",

@@ -1,10 +1,10 @@
 // `run`: a CronJob's job at once.
 
-import { defineChange } from "../../core/action.ts";
-import { target } from "../../core/params.ts";
-import { jobDraft } from "../parts/job-from.ts";
-import { readOrigin } from "../parts/made-from.ts";
-import { whyHeld } from "../quality/parts/holds.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
+import { jobDraft } from "../../changes/drafts/job-from.ts";
+import { readOrigin } from "../../kubernetes/live/made-from.ts";
+import { whyHeld } from "../../features/quality/model/holds.ts";
 
 export const run = defineChange({
   name: "run",

@@ -1,8 +1,8 @@
 // `search`: words in the logs of pods, also of those that are gone, in whatever log system the company has.
 
-import { defineRead, type SystemPlace } from "../../core/action.ts";
-import { type ClusterView, formatClusters, hasOtherCluster, mixedWarning, viewOf } from "../../core/cluster-scope.ts";
-import { fullName } from "../../core/kube.ts";
+import { defineRead, type SystemPlace } from "../../core/verbs/action.ts";
+import { type ClusterView, formatClusters, hasOtherCluster, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import {
   clusterIn,
   flag,
@@ -12,14 +12,14 @@ import {
   scope,
   type Target,
   withExample,
-} from "../../core/params.ts";
+} from "../../core/verbs/params.ts";
 import { logLevels } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { waitingFor } from "../../core/waiting.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
 import { podsOf } from "../../kubernetes/pod-names.ts";
-import { type FoundLogs, logMessage } from "./parts/log-answer.ts";
-import { clustersOf, logServerFor, whyNoLogs } from "./parts/log-server.ts";
-import { lastly, searchLogs } from "./parts/search-logs.ts";
+import { type FoundLogs, logMessage } from "./logs/log-answer.ts";
+import { clustersOf, logServerFor, whyNoLogs } from "./logs/log-server.ts";
+import { lastly, searchLogs } from "./logs/search-logs.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
 const usualMs = 3_600_000;

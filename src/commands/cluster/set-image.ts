@@ -1,17 +1,17 @@
 // `set image`: other images for a workload's containers, as kubectl set image.
-import { defineChange } from "../../core/action.ts";
-import { orCommands } from "../../core/command-text.ts";
-import { listAt, textAt } from "../../core/json.ts";
-import { fullName, type KubeObject } from "../../core/kube.ts";
-import { rest, target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { rest, target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../parts/change.ts";
-import { checkRolledOut } from "../rollouts/parts/use-rollout.ts";
-import { readWithRollouts } from "../rollouts/parts/workload-ref.ts";
-import { patchWorkloads } from "./parts/access.ts";
-import { rolloutOf } from "./parts/rollout.ts";
-import { templateFacts } from "./parts/template-facts.ts";
-import { workloads } from "./parts/workloads.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { checkRolledOut } from "../rollouts/argo/use-rollout.ts";
+import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { patchWorkloads } from "./rights/access.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { templateFacts } from "./workloads/template-facts.ts";
+import { workloads } from "./workloads/workloads.ts";
 
 interface Container {
   readonly list: "containers" | "initContainers";

@@ -1,8 +1,8 @@
 // `status`: what runs and what is not well, from the watch caches: all clusters, one, a namespace, a workload.
 
-import { defineRead } from "../../core/action.ts";
-import { bold, code, type Message, message, type Part, time } from "../../core/message.ts";
-import { scope, type Target } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
+import { scope, type Target } from "../../core/verbs/params.ts";
 import type {
   Cluster,
   Clusters,
@@ -15,11 +15,11 @@ import type { PartHealth } from "../../core/ports/health.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { age } from "../../kubernetes/age.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { clusterOf } from "../parts/live.ts";
-import { withAway } from "./parts/away.ts";
-import { expiriesToShow, withExpiries } from "./parts/expiries.ts";
-import { rowsToCheck, withRollouts } from "./parts/status-rollouts.ts";
-import { workloads } from "./parts/workloads.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { withAway } from "./workloads/away.ts";
+import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
+import { rowsToCheck, withRollouts } from "./workloads/status-rollouts.ts";
+import { workloads } from "./workloads/workloads.ts";
 
 interface Seen {
   readonly cluster: string;

@@ -1,11 +1,11 @@
 // `top`: what pods or nodes use now, from the metrics API.
-import { defineRead } from "../../core/action.ts";
-import { message } from "../../core/message.ts";
-import { flag, onOff, wordOf } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { message } from "../../core/messages/message.ts";
+import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { mebibytes } from "../../kubernetes/quantity.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../parts/place.ts";
+import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
 
 const what = { usage: "pods|nodes", summary: "what to show" };
 

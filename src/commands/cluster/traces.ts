@@ -1,16 +1,16 @@
 // `traces`: the requests of a service that failed, then the slowest, in whatever trace system the company has.
 
-import { defineRead, type SystemPlace } from "../../core/action.ts";
-import { formatServer, mixedWarning, viewOf } from "../../core/cluster-scope.ts";
-import { orCommands } from "../../core/command-text.ts";
-import { nearest } from "../../core/nearest.ts";
-import { flag, flagOf, readDuration, withExample, word } from "../../core/params.ts";
+import { defineRead, type SystemPlace } from "../../core/verbs/action.ts";
+import { formatServer, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { flag, flagOf, readDuration, withExample, word } from "../../core/verbs/params.ts";
 import type { TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { waitingFor } from "../../core/waiting.ts";
-import { clustersOf, whyNoLogs } from "./parts/log-server.ts";
-import { tracesMessage } from "./parts/trace-answer.ts";
-import { traceServerFor } from "./parts/trace-server.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
+import { clustersOf, whyNoLogs } from "./logs/log-server.ts";
+import { tracesMessage } from "./logs/trace-answer.ts";
+import { traceServerFor } from "./logs/trace-server.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
 const usualMs = 3_600_000;

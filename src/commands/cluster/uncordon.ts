@@ -1,11 +1,11 @@
 // `uncordon`: a node takes new pods again, as kubectl does it.
-import { defineChange } from "../../core/action.ts";
-import { at } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
 
 export const uncordon = defineChange({
   name: "uncordon",

@@ -1,14 +1,14 @@
 // `who-can`: whom a cluster's roles and bindings let do something, as far as the asker may read them.
-import { defineRead } from "../../core/action.ts";
-import type { Kind } from "../../core/kube.ts";
-import { message, type Part } from "../../core/message.ts";
-import { flag, word, wordOf } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Kind } from "../../core/kube/kube.ts";
+import { message, type Part } from "../../core/messages/message.ts";
+import { flag, word, wordOf } from "../../core/verbs/params.ts";
 import type { Access } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Held, type Holder, holdersOf } from "../../kubernetes/who-can.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../parts/place.ts";
-import { chosenBy } from "./parts/chosen-by.ts";
-import { readRbac } from "./parts/read-rbac.ts";
+import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { chosenBy } from "../../kubernetes/chosen-by.ts";
+import { readRbac } from "./rights/read-rbac.ts";
 
 const kindWords = { usage: "KIND[/NAME]", summary: "the kind, with a name or a subresource: secrets/db, pods/exec" };
 

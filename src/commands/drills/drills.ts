@@ -1,10 +1,10 @@
 // `drills`: those that run, and the results of the last ones.
-import { defineRead } from "../../core/action.ts";
-import { sentence } from "../../core/command-text.ts";
-import { isOngoing } from "../../core/incident.ts";
-import { bold, message, type Piece, time } from "../../core/message.ts";
-import { drillParts } from "../../incidents/drill-words.ts";
-import { headline, notice, roomSpan } from "../../incidents/words.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import { bold, message, type Piece, time } from "../../core/messages/message.ts";
+import { drillParts } from "../../features/incidents/model/drill-words.ts";
+import { headline, notice, roomSpan } from "../../features/incidents/model/words.ts";
 
 const shownMost = 10;
 

@@ -1,16 +1,16 @@
 // `drill start`: a real fault for a limited time, and an incident to practise on.
 
-import { defineChange } from "../../core/action.ts";
-import { drillVerb } from "../../core/drill.ts";
-import { numberAt } from "../../core/json.ts";
-import { exactName, fullName } from "../../core/kube.ts";
-import { durationText, durationWord, flagOf, readDuration, said, target, wordOf } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { drillVerb } from "../../core/records/drill.ts";
+import { numberAt } from "../../core/json/json.ts";
+import { exactName, fullName } from "../../core/kube/kube.ts";
+import { durationText, durationWord, flagOf, readDuration, said, target, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { patchScales } from "../cluster/parts/access.ts";
-import { scalable } from "../cluster/parts/workloads.ts";
+import { patchScales } from "../cluster/rights/access.ts";
+import { scalable } from "../cluster/workloads/workloads.ts";
 import { scale } from "../cluster/scale.ts";
-import { spoken } from "../parts/change.ts";
-import { formatRunBy } from "../rollouts/parts/use-rollout.ts";
+import { spoken } from "../../changes/drafts/change.ts";
+import { formatRunBy } from "../rollouts/argo/use-rollout.ts";
 
 const faults = [
   { name: "service-down", replicas: 0, symptom: "is down" },

@@ -1,6 +1,6 @@
 // `drill stop`: ends a drill. The undo was approved with its start, so it needs no votes.
-import { defineOwn } from "../../core/action.ts";
-import { confirmed, incidentParam } from "../incidents/parts/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { confirmed, incidentParam } from "../incidents/params.ts";
 
 export const stopDrill = defineOwn({
   name: "drill stop",

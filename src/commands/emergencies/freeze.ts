@@ -1,16 +1,16 @@
 // `freeze`: changes of a place are refused from now on until a given time, by anybody and in every surface.
-import { defineChange } from "../../core/action.ts";
-import { digestOf } from "../../core/digest.ts";
-import { type FreezeScope, type SetFreeze, scopeWords } from "../../core/freezes.ts";
-import type { Json } from "../../core/json.ts";
-import { flag, flagOf, listFlagOf, rest } from "../../core/params.ts";
-import { plainTime } from "../../core/plain-text.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { type FreezeScope, type SetFreeze, scopeWords } from "../../core/records/freezes.ts";
+import type { Json } from "../../core/json/json.ts";
+import { flag, flagOf, listFlagOf, rest } from "../../core/verbs/params.ts";
+import { plainTime } from "../../core/messages/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { momentText } from "../../core/zone.ts";
-import { draft } from "../parts/change.ts";
-import { readScope } from "./parts/freeze-scope.ts";
-import { readList, settleFreeze, wrongWindow } from "./parts/freeze-words.ts";
+import { momentText } from "../../core/time/zone.ts";
+import { draft } from "../../changes/drafts/change.ts";
+import { readScope } from "./restrictions/freeze-scope.ts";
+import { readList, settleFreeze, wrongWindow } from "./restrictions/freeze-words.ts";
 
 interface Facts {
   readonly scope: FreezeScope;

@@ -1,13 +1,13 @@
 // `unfreeze`: a freeze that somebody set ends before its time.
-import { defineChange } from "../../core/action.ts";
-import { orCommands } from "../../core/command-text.ts";
-import { frozenWords, type SetFreeze } from "../../core/freezes.ts";
-import type { Json } from "../../core/json.ts";
-import { nearest } from "../../core/nearest.ts";
-import { wordOf } from "../../core/params.ts";
-import type { Invocation } from "../../core/plan.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { frozenWords, type SetFreeze } from "../../core/records/freezes.ts";
+import type { Json } from "../../core/json/json.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { wordOf } from "../../core/verbs/params.ts";
+import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft } from "../parts/change.ts";
+import { draft } from "../../changes/drafts/change.ts";
 
 interface Facts {
   readonly found: SetFreeze | null;

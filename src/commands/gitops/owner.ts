@@ -1,17 +1,17 @@
 // `owner`: who manages an object, and where to change it.
 
-import { defineRead } from "../../core/action.ts";
-import { listAt, textAt } from "../../core/json.ts";
-import { fullName, type Locator } from "../../core/kube.ts";
-import { bold, message, type Part } from "../../core/message.ts";
-import { target } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import { fullName, type Locator } from "../../core/kube/kube.ts";
+import { bold, message, type Part } from "../../core/messages/message.ts";
+import { target } from "../../core/verbs/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { type Claim, claimsOf, controllerOf, helmReleaseOf } from "../../kubernetes/gitops/claims.ts";
-import { clusterOf, type Live, readLive } from "../parts/live.ts";
-import { provenOwner, readIfPossible, sourceWords } from "./parts/owners.ts";
-import { appParts } from "./parts/render.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";
+import { appParts } from "./apps/render.ts";
 
 /** Owner references can form a circle. */
 const mostControllers = 5;

@@ -1,14 +1,14 @@
 // `sync`: asks Argo CD or Flux to deploy now, and follows that very sync to its end.
 
-import { defineChange } from "../../core/action.ts";
-import { appKinds } from "../../core/app.ts";
-import { fullName } from "../../core/kube.ts";
-import { flag, flagOf, said } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { appKinds } from "../../core/kube/app.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { flag, flagOf, said } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
-import { draft } from "../parts/change.ts";
-import { clusterOf } from "../parts/live.ts";
+import { draft } from "../../changes/drafts/change.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import {
   appParam,
   appPatch,
@@ -19,10 +19,10 @@ import {
   onApps,
   readApp,
   readLength,
-} from "./parts/app-change.ts";
-import { whySyncedSince, withBadRevision } from "./parts/argo-revisions.ts";
-import { argoDraft } from "./parts/argo-sync.ts";
-import { readWindows } from "./parts/windows.ts";
+} from "./apps/app-change.ts";
+import { whySyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
+import { argoDraft } from "./apps/argo-sync.ts";
+import { readWindows } from "./apps/windows.ts";
 
 export const sync = defineChange({
   name: "sync",

@@ -1,10 +1,10 @@
 // `unsuspend`: an app syncs by itself again. That deploys its source, so it is a change like any other.
 
-import { defineChange } from "../../core/action.ts";
-import { fullName } from "../../core/kube.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
-import { draft } from "../parts/change.ts";
+import { draft } from "../../changes/drafts/change.ts";
 import {
   appParam,
   appPatch,
@@ -15,7 +15,7 @@ import {
   fieldPatch,
   onApps,
   readApp,
-} from "./parts/app-change.ts";
+} from "./apps/app-change.ts";
 
 export const unsuspend = defineChange({
   name: "unsuspend",

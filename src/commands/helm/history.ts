@@ -1,15 +1,15 @@
 // `helm history`: every stored revision of a release.
 
-import { defineRead } from "../../core/action.ts";
-import { message, type Part } from "../../core/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { message, type Part } from "../../core/messages/message.ts";
 import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { age } from "../../kubernetes/age.ts";
-import { badRevisionRisks } from "../parts/bad-revision.ts";
-import { riskParts } from "../render/request.ts";
-import { problemOf } from "./parts/bad-revisions.ts";
-import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./parts/reading.ts";
-import { releaseParams } from "./parts/release.ts";
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { riskParts } from "../../changes/render/request.ts";
+import { problemOf } from "./releases/bad-revisions.ts";
+import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./releases/reading.ts";
+import { releaseParams } from "./releases/release.ts";
 
 const detailsRead = 10;
 

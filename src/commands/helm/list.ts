@@ -1,13 +1,13 @@
 // `helm list`: the newest revision of each release.
 
-import { defineRead } from "../../core/action.ts";
-import { message, type Part } from "../../core/message.ts";
-import { onOff } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { message, type Part } from "../../core/messages/message.ts";
+import { onOff } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { age } from "../../kubernetes/age.ts";
-import { clusterFor, scopeIn } from "../parts/place.ts";
-import { readNeeds, summariesOf, whyNoSecrets } from "./parts/reading.ts";
-import { placeParams } from "./parts/release.ts";
+import { clusterFor, scopeIn } from "../../kubernetes/live/place.ts";
+import { readNeeds, summariesOf, whyNoSecrets } from "./releases/reading.ts";
+import { placeParams } from "./releases/release.ts";
 
 /** The name of a chart is only inside the packed release. */
 const chartsRead = 30;

@@ -1,17 +1,17 @@
 // `helm status`: the newest revision of a release, and whether its workloads are ready.
-import { defineRead } from "../../core/action.ts";
-import { textAt } from "../../core/json.ts";
-import type { KubeObject } from "../../core/kube.ts";
-import { message, type Part, time } from "../../core/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { severalAtOnce } from "../../core/several-at-once.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
-import { isDeployment, listReferringRollouts, refersTo } from "../rollouts/parts/workload-ref.ts";
-import { refOf } from "./parts/objects.ts";
-import { whyFlux, whyPending } from "./parts/obstacles.ts";
-import { findReadable, looksAtRelease, readNeeds } from "./parts/reading.ts";
-import { type FoundRelease, releaseParams } from "./parts/release.ts";
+import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
+import { refOf } from "./releases/objects.ts";
+import { whyFlux, whyPending } from "./releases/obstacles.ts";
+import { findReadable, looksAtRelease, readNeeds } from "./releases/reading.ts";
+import { type FoundRelease, releaseParams } from "./releases/release.ts";
 
 const workloadsRead = 20;
 

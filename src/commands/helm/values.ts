@@ -1,13 +1,13 @@
 // `helm values`: the values of a revision, without their secrets.
 
-import { defineRead } from "../../core/action.ts";
-import { onOff, optionalWordOf } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { onOff, optionalWordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { ownTurn } from "../../core/turns.ts";
+import { ownTurn } from "../../core/async/turns.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
-import { findReadable, looksAtRelease, readNeeds, textMessage } from "./parts/reading.ts";
-import { readRevision, releaseParams, revisionOf } from "./parts/release.ts";
+import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
+import { readRevision, releaseParams, revisionOf } from "./releases/release.ts";
 
 export const helmValues = defineRead({
   name: "helm values",

@@ -1,8 +1,8 @@
 // `incident checklist` and `incident tick`.
 
-import { defineOwn } from "../../core/action.ts";
-import { rest, wholeNumber, wordOf } from "../../core/params.ts";
-import { confirmed, incidentParam } from "./parts/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { rest, wholeNumber, wordOf } from "../../core/verbs/params.ts";
+import { confirmed, incidentParam } from "./params.ts";
 
 export const chooseChecklist = defineOwn({
   name: "incident checklist",

@@ -1,17 +1,17 @@
 // `incident`: declares one. Only its title is asked for.
 
-import { defineOwn } from "../../core/action.ts";
-import { escapedText } from "../../core/command-text.ts";
-import { incidentIdPattern } from "../../core/incident.ts";
-import { bold } from "../../core/message.ts";
-import { nearest } from "../../core/nearest.ts";
-import { oneLine } from "../../core/one-line.ts";
-import type { ArgsOf } from "../../core/params.ts";
-import { flag, flagOf, onOff } from "../../core/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { incidentIdPattern } from "../../core/records/incident.ts";
+import { bold } from "../../core/messages/message.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import type { ArgsOf } from "../../core/verbs/params.ts";
+import { flag, flagOf, onOff } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { titleMost } from "../../incidents/open.ts";
-import { commandButton, headline, joinButton, notice, roomSpan } from "../../incidents/words.ts";
-import { prose, proseField, readSeverity, textField } from "./parts/params.ts";
+import { titleMost } from "../../features/incidents/model/open.ts";
+import { commandButton, headline, joinButton, notice, roomSpan } from "../../features/incidents/model/words.ts";
+import { prose, proseField, readSeverity, textField } from "./params.ts";
 
 const params = {
   title: prose("what is wrong; a workload that it names becomes the incident's service", titleMost),

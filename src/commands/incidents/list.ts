@@ -1,11 +1,11 @@
 // `incidents`: the open ones, then how fast they were acknowledged and resolved.
-import { defineRead } from "../../core/action.ts";
-import { type Incident, isOngoing, serviceText } from "../../core/incident.ts";
-import type { Attachment, Part, Piece } from "../../core/message.ts";
-import { bold, message } from "../../core/message.ts";
-import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/params.ts";
-import { figuresOf, figuresPicture, isCounted, timesOf } from "../../incidents/figures.ts";
-import { headline, incidentIcon, lengthText, roomSpan } from "../../incidents/words.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
+import { bold, message } from "../../core/messages/message.ts";
+import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
+import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
+import { headline, incidentIcon, lengthText, roomSpan } from "../../features/incidents/model/words.ts";
 
 const usualMs = 180 * 86_400_000;
 const countedMost = 5_000;

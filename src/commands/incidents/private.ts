@@ -1,7 +1,7 @@
 // `incident private`: hides an incident that began in public.
-import { defineOwn } from "../../core/action.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { refuse } from "../../core/refusal.ts";
-import { confirmed, incidentParam } from "./parts/params.ts";
+import { confirmed, incidentParam } from "./params.ts";
 
 export const makePrivate = defineOwn({
   name: "incident private",

@@ -1,14 +1,14 @@
 // `incident role` and `incident join`: who works on it.
 
-import { defineOwn } from "../../core/action.ts";
-import type { IncidentRole } from "../../core/incident.ts";
-import { incidentRoles } from "../../core/incident.ts";
-import { optionalWordOf, said, wordOf } from "../../core/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import type { IncidentRole } from "../../core/records/incident.ts";
+import { incidentRoles } from "../../core/records/incident.ts";
+import { optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
 import { refOf } from "../../core/person.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { notice, roomSpan } from "../../incidents/words.ts";
-import { announced, incidentParam } from "./parts/params.ts";
+import { notice, roomSpan } from "../../features/incidents/model/words.ts";
+import { announced, incidentParam } from "./params.ts";
 
 function readRole(text: string): IncidentRole | Refusal {
   const word = text

@@ -1,10 +1,10 @@
 // `incident service`: what commands in its channel are about.
 
-import { defineOwn } from "../../core/action.ts";
-import { serviceText } from "../../core/incident.ts";
-import { word } from "../../core/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { serviceText } from "../../core/records/incident.ts";
+import { word } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { announced, incidentParam } from "./parts/params.ts";
+import { announced, incidentParam } from "./params.ts";
 
 export const setService = defineOwn({
   name: "incident service",

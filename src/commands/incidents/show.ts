@@ -1,9 +1,9 @@
 // `incident show`: the summary, anywhere.
-import { defineRead } from "../../core/action.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { summaryMessage } from "../../incidents/summary.ts";
-import { roomSpan } from "../../incidents/words.ts";
-import { incidentParam } from "./parts/params.ts";
+import { summaryMessage } from "../../features/incidents/model/summary.ts";
+import { roomSpan } from "../../features/incidents/model/words.ts";
+import { incidentParam } from "./params.ts";
 
 export const showIncident = defineRead({
   name: "incident show",

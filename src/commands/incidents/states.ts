@@ -1,8 +1,8 @@
 // `incident mitigate`, `resolve`, `reopen` and `merge`.
 
-import { defineOwn } from "../../core/action.ts";
-import { said, wordOf } from "../../core/params.ts";
-import { announced, incidentParam, prose, readIncidentId } from "./parts/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { said, wordOf } from "../../core/verbs/params.ts";
+import { announced, incidentParam, prose, readIncidentId } from "./params.ts";
 
 const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, example: string) =>
   defineOwn({

@@ -1,14 +1,14 @@
 // `incident timeline`: the newest entries for a phone, and all of them as a file.
 
-import { defineRead } from "../../core/action.ts";
-import type { TimelineEntry } from "../../core/incident.ts";
-import type { Part } from "../../core/message.ts";
-import { bold, code, message } from "../../core/message.ts";
-import { oneLine } from "../../core/one-line.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { TimelineEntry } from "../../core/records/incident.ts";
+import type { Part } from "../../core/messages/message.ts";
+import { bold, code, message } from "../../core/messages/message.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { momentText } from "../../core/zone.ts";
-import { entryText, headline, zonedText } from "../../incidents/words.ts";
-import { incidentParam } from "./parts/params.ts";
+import { momentText } from "../../core/time/zone.ts";
+import { entryText, headline, zonedText } from "../../features/incidents/model/words.ts";
+import { incidentParam } from "./params.ts";
 
 const shown = 20;
 const entriesMost = 10_000;

@@ -1,9 +1,9 @@
 // `incident update`: the bot drafts, and a person sends.
-import { defineOwn } from "../../core/action.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { updateDraft } from "../../incidents/summary.ts";
-import { headline, notice } from "../../incidents/words.ts";
-import { incidentParam, prose, proseField, textField } from "./parts/params.ts";
+import { updateDraft } from "../../features/incidents/model/summary.ts";
+import { headline, notice } from "../../features/incidents/model/words.ts";
+import { incidentParam, prose, proseField, textField } from "./params.ts";
 
 export const updateIncident = defineOwn({
   name: "incident update",

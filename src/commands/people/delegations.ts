@@ -1,7 +1,7 @@
 // `delegations`: who stands in for whom now, one's own first.
-import { defineRead } from "../../core/action.ts";
-import type { Delegation } from "../../core/delegation.ts";
-import { bold, code, message, type Piece, time } from "../../core/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Delegation } from "../../core/records/delegation.ts";
+import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 
 export const delegations = defineRead({
   name: "delegations",

@@ -1,6 +1,6 @@
 // `logout`: ends the link of one's own Slack account.
-import { defineOwn } from "../../core/action.ts";
-import { code, message } from "../../core/message.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
 export const logout = defineOwn({

@@ -1,13 +1,13 @@
 // `quarantine`: a dataset's gate closes, and the CronJobs that read it are suspended.
-import { type Asking, defineChange } from "../../core/action.ts";
-import { listAt } from "../../core/json.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import type { Draft } from "../../core/plan.ts";
+import { type Asking, defineChange } from "../../core/verbs/action.ts";
+import { listAt } from "../../core/json/json.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, spoken } from "../parts/change.ts";
-import type { Live } from "../parts/live.ts";
-import { type Consumed, consumerLabel, readConsumers } from "./parts/consumers.ts";
-import { datasetTarget, isQuarantined, quarantinedAnnotation, readDataset, shortName } from "./parts/dataset.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { type Consumed, consumerLabel, readConsumers } from "../../features/quality/model/consumers.ts";
+import { datasetTarget, isQuarantined, quarantinedAnnotation, readDataset, shortName } from "../../features/quality/model/dataset.ts";
 import {
   type Edit,
   editsDraft,
@@ -18,7 +18,7 @@ import {
   isSuspended,
   listText,
   patchCronJobs,
-} from "./parts/holds.ts";
+} from "../../features/quality/model/holds.ts";
 
 export const quarantine = defineChange({
   name: "quarantine",

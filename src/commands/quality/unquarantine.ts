@@ -1,11 +1,11 @@
 // `unquarantine`: a dataset is released, and what its quarantine alone holds runs again.
-import { defineChange } from "../../core/action.ts";
-import { fullName, typedName } from "../../core/kube.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { draft, spoken } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { readConsumers, readHeld } from "./parts/consumers.ts";
-import { annotationOf, datasetTarget, isQuarantined, quarantinedAnnotation, shortName } from "./parts/dataset.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { readConsumers, readHeld } from "../../features/quality/model/consumers.ts";
+import { annotationOf, datasetTarget, isQuarantined, quarantinedAnnotation, shortName } from "../../features/quality/model/dataset.ts";
 import {
   type Edit,
   editsDraft,
@@ -14,7 +14,7 @@ import {
   holdsAnnotation,
   listText,
   patchCronJobs,
-} from "./parts/holds.ts";
+} from "../../features/quality/model/holds.ts";
 
 export const unquarantine = defineChange({
   name: "unquarantine",

@@ -1,10 +1,10 @@
 // `policy apply`: the file's policy comes into force, countersigned under the one before it.
-import { defineChange } from "../../core/action.ts";
-import { shortDigest } from "../../core/digest.ts";
-import { differingSections, startParts } from "../../core/policy-sections.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { shortDigest } from "../../core/json/digest.ts";
+import { differingSections, startParts } from "../../core/policy/policy-sections.ts";
 import type { PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { draft } from "../parts/change.ts";
+import { draft } from "../../changes/drafts/change.ts";
 
 interface Facts {
   readonly inForce: PolicyInForce;

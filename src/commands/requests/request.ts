@@ -1,14 +1,14 @@
 // `request`: one request in full: plan, votes, what is missing, its end.
-import { defineRead } from "../../core/action.ts";
-import type { Review } from "../../core/break-glass.ts";
-import { sentence as commands } from "../../core/command-text.ts";
-import { bold, message, type Part } from "../../core/message.ts";
-import { wordOf } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Review } from "../../core/records/break-glass.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { bold, message, type Part } from "../../core/messages/message.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import type { Standing } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { reviewParts } from "../access/reviews.ts";
-import { findRequest, readRequestId } from "../parts/find-request.ts";
+import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
 import {
   deadlineText,
   diffAttachment,
@@ -20,7 +20,7 @@ import {
   stateOf,
   stepParts,
   voteParts,
-} from "../render/request.ts";
+} from "../../changes/render/request.ts";
 
 interface Facts {
   readonly found: Request;

@@ -1,14 +1,14 @@
 // `why`: why a request needs what it needs, or ended as it did.
-import { defineRead } from "../../core/action.ts";
-import { sentence } from "../../core/command-text.ts";
-import { code, message, type Part } from "../../core/message.ts";
-import { wordOf } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { code, message, type Part } from "../../core/messages/message.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import type { Standing } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { visible } from "../../core/visible.ts";
-import { findRequest, readRequestId } from "../parts/find-request.ts";
-import { eligibleParts, riskParts, voteParts } from "../render/request.ts";
+import type { Request } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
+import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
+import { eligibleParts, riskParts, voteParts } from "../../changes/render/request.ts";
 
 const words = { usage: "REQUEST", summary: "the request's id" };
 

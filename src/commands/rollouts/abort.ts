@@ -1,13 +1,13 @@
 // `abort`: all traffic of a Rollout goes back to its stable revision.
-import { defineChange } from "../../core/action.ts";
-import { typedName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
-import { draft, spoken, statusPatchOf } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { goalOf, olderVerb, patchRolloutStatus, seeState, whyNotAsApproved } from "./parts/plan.ts";
-import { oneRollout } from "./parts/read.ts";
+import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { goalOf, olderVerb, patchRolloutStatus, seeState, whyNotAsApproved } from "../../changes/drafts/argo-rollout.ts";
+import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 
 export const abort = defineChange({
   name: "abort",

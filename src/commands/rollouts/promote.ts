@@ -1,8 +1,8 @@
 // `promote`: a Rollout goes past its current step, or past all of them.
-import { defineChange } from "../../core/action.ts";
-import { at, type JsonObject, textAt } from "../../core/json.ts";
-import { typedName } from "../../core/kube.ts";
-import { flagOf, onOff, target, wholeNumber } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { at, type JsonObject, textAt } from "../../core/json/json.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import {
   analysisLines,
@@ -13,7 +13,7 @@ import {
 } from "../../kubernetes/argo-rollout.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { draft, spoken, statusPatchOf } from "../parts/change.ts";
+import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
 import {
   goalOf,
   movedOn,
@@ -23,8 +23,8 @@ import {
   whyNotAsApproved,
   whyPaused,
   whyUnseen,
-} from "./parts/plan.ts";
-import { oneRollout, type Rollout, readRollout } from "./parts/read.ts";
+} from "../../changes/drafts/argo-rollout.ts";
+import { oneRollout, type Rollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 function onlyAt(what: string) {
   const words = { usage: "N", summary: `only if it is at this ${what}`, min: 1, max: 999_999_999 };

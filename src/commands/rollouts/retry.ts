@@ -1,10 +1,10 @@
 // `retry`: an aborted Rollout starts again at its first step.
-import { defineChange } from "../../core/action.ts";
-import { typedName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { rolloutState } from "../../kubernetes/argo-rollout.ts";
-import { draft, spoken, statusPatchOf } from "../parts/change.ts";
+import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
 import {
   goalOf,
   olderVerb,
@@ -13,8 +13,8 @@ import {
   whyNotAsApproved,
   whyPaused,
   whyUnseen,
-} from "./parts/plan.ts";
-import { oneRollout, readRollout } from "./parts/read.ts";
+} from "../../changes/drafts/argo-rollout.ts";
+import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 export const retry = defineChange({
   name: "retry",

@@ -1,11 +1,11 @@
 // `rollouts`: the step, weight and analyses of each Rollout.
-import { defineRead } from "../../core/action.ts";
-import { clusterIn, scope } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { clusterIn, scope } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
-import { listerOf } from "../backups/parts/list.ts";
-import { clusterOf, readLive } from "../parts/live.ts";
-import { type Found, render, shownPart } from "./parts/render.ts";
+import { listerOf } from "../../kubernetes/live/list.ts";
+import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { type Found, render, shownPart } from "./argo/render.ts";
 
 export const rollouts = defineRead({
   name: "rollouts",

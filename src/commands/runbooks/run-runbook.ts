@@ -1,14 +1,14 @@
 // `run NAME key=value`: a runbook, approved once for all its steps.
 
-import { defineChange } from "../../core/action.ts";
-import { optionalRest, word } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { optionalRest, word } from "../../core/verbs/params.ts";
 import type { Rehearsed } from "../../core/ports/procedures.ts";
 import type { FormField } from "../../core/ports/surface.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Parameter } from "../../core/runbook.ts";
-import { draft } from "../parts/change.ts";
-import { chosenRunbook, pairsIn, runbookNamed, whyNoPlace } from "./parts/chosen.ts";
+import type { Parameter } from "../../core/runbooks/runbook.ts";
+import { draft } from "../../changes/drafts/change.ts";
+import { chosenRunbook, pairsIn, runbookNamed, whyNoPlace } from "../../features/runbooks/model/chosen.ts";
 import { parameterWords } from "./runbooks.ts";
 
 /** The run has its own deadlines, and goes on when its request no longer follows it. */

@@ -1,10 +1,10 @@
 // `stop run`: no further step begins, and what was done is undone where the runbook says how.
-import { defineOwn } from "../../core/action.ts";
-import { message } from "../../core/message.ts";
-import { wordOf } from "../../core/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { message } from "../../core/messages/message.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { needsTakeover } from "../../core/run.ts";
-import { readRunId, runWords } from "./parts/chosen.ts";
+import { needsTakeover } from "../../core/records/run.ts";
+import { readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
 
 export const stopTheRun = defineOwn({
   name: "stop run",

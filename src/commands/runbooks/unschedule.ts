@@ -1,12 +1,12 @@
 // `unschedule`: an approval is taken back, at once and also during a halt.
-import { defineOwn } from "../../core/action.ts";
-import { sentence } from "../../core/command-text.ts";
-import { message } from "../../core/message.ts";
-import { wordOf } from "../../core/params.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { message } from "../../core/messages/message.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { isActive } from "../../core/run.ts";
-import { readRequestId } from "../parts/find-request.ts";
-import { scheduleWords } from "./parts/chosen.ts";
+import { isActive } from "../../core/records/run.ts";
+import { readRequestId } from "../../core/verbs/find-request.ts";
+import { scheduleWords } from "../../features/runbooks/model/chosen.ts";
 
 export const unschedule = defineOwn({
   name: "unschedule",

@@ -1,13 +1,13 @@
 // `certificates`: what expires when, the most urgent first.
-import { defineRead } from "../../core/action.ts";
-import type { Problem } from "../../core/check.ts";
-import { fullName } from "../../core/kube.ts";
-import { message, type Piece } from "../../core/message.ts";
-import { scope } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Problem } from "../../core/verbs/check.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { message, type Piece } from "../../core/messages/message.ts";
+import { scope } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
-import { shortName, titleOf } from "../checks/parts/mends.ts";
-import { endOf, endWords, type Held, hostsOf, problemOf, readHeld } from "./parts/held.ts";
-import { gapParts, headline, survey } from "./parts/survey.ts";
+import { shortName, titleOf } from "../checks/findings/mends.ts";
+import { endOf, endWords, type Held, hostsOf, problemOf, readHeld } from "./values/held.ts";
+import { gapParts, headline, survey } from "./values/survey.ts";
 
 const mostRows = 40;
 const mostHosts = 3;

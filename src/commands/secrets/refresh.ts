@@ -1,7 +1,7 @@
 // `refresh`: makes External Secrets read the store now, by the annotation that its manual names.
-import { defineChange } from "../../core/action.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import {
   deletionWarnings,
@@ -10,9 +10,9 @@ import {
   whyNeverRefreshed,
 } from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
-import { boundTo, draft, mergePatch, patchOf, spoken } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { newValuesIn } from "./parts/new-values.ts";
+import { boundTo, draft, mergePatch, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { newValuesIn } from "./values/new-values.ts";
 
 export const refresh = defineChange({
   name: "refresh",

@@ -1,15 +1,15 @@
 // `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and follows it until it is ready.
-import { defineChange } from "../../core/action.ts";
-import { listAt, numberAt, textAt } from "../../core/json.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
 import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
-import { boundTo, draft, spoken, statusPatchOf } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { newValuesIn } from "./parts/new-values.ts";
-import { privateKeyFacts } from "./parts/private-key.ts";
+import { boundTo, draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { newValuesIn } from "./values/new-values.ts";
+import { privateKeyFacts } from "./values/private-key.ts";
 
 export const renew = defineChange({
   name: "renew",

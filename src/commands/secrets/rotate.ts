@@ -1,14 +1,14 @@
 // `rotate`: one approval for refreshing a Secret, restarting what uses it, and verifying that nothing keeps the old value.
-import { defineChange } from "../../core/action.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import { target } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { target } from "../../core/verbs/params.ts";
 import type { Rehearsed } from "../../core/ports/procedures.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
-import { listerOf } from "../backups/parts/list.ts";
-import { draft, spoken } from "../parts/change.ts";
-import { clusterOf } from "../parts/live.ts";
-import { kindsAround, rotationOf } from "./parts/rotation.ts";
+import { listerOf } from "../../kubernetes/live/list.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { kindsAround, rotationOf } from "./values/rotation.ts";
 
 /** Each step has its own deadline. */
 const followedForMs = 7 * 86_400_000;

@@ -1,14 +1,14 @@
 // `secrets`: names, ages and the state of External Secrets, and of one Secret who uses it. Never a value.
-import { defineRead } from "../../core/action.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import { code, type Message, message, type Piece } from "../../core/message.ts";
-import { onOff, scope } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
+import { onOff, scope } from "../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { age } from "../../kubernetes/age.ts";
-import { gone } from "../parts/live.ts";
-import { oneSecret, readUsers, type User, whyNotVerified } from "./parts/one-secret.ts";
-import { isFailing, readStored, type Stored, syncWords } from "./parts/stored.ts";
-import { gapParts, headline, type Survey, survey } from "./parts/survey.ts";
+import { gone } from "../../kubernetes/live/live.ts";
+import { oneSecret, readUsers, type User, whyNotVerified } from "./values/one-secret.ts";
+import { isFailing, readStored, type Stored, syncWords } from "./values/stored.ts";
+import { gapParts, headline, type Survey, survey } from "./values/survey.ts";
 
 interface Facts extends Survey<Stored> {
   /** Where one Secret was named. */

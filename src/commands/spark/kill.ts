@@ -1,15 +1,15 @@
 // `spark kill`: an application that has not ended is deleted with its pods. Of a schedule, the runs that have not ended are.
-import { defineChange } from "../../core/action.ts";
-import { textAt } from "../../core/json.ts";
-import { pathOf, typedName } from "../../core/kube.ts";
-import { type ObjectChange, objectChanges } from "../../core/plan.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { textAt } from "../../core/json/json.ts";
+import { pathOf, typedName } from "../../core/kube/kube.ts";
+import { type ObjectChange, objectChanges } from "../../core/records/plan.ts";
 import { refuse } from "../../core/refusal.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { hasEnded, isSchedule } from "../../kubernetes/spark/application.ts";
-import { draft, spoken } from "../parts/change.ts";
-import type { Live } from "../parts/live.ts";
-import { asDelete, onApplications, ownersOf, seeState, workIsLost } from "./parts/plan.ts";
-import { readRuns, sparkTarget } from "./parts/read.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { asDelete, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
+import { readRuns, sparkTarget } from "./applications/read.ts";
 
 export const sparkKill = defineChange({
   name: "spark kill",

@@ -1,15 +1,15 @@
 // `spark logs`: `logs` of an application's driver, or of one of its executors.
-import { defineRead } from "../../core/action.ts";
-import { exactName, type ObjectRef, typedName } from "../../core/kube.ts";
-import { flagOf, wholeNumber } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { exactName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
+import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
 import type { Person } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { driverOf, executorsOf, stateOf } from "../../kubernetes/spark/application.ts";
 import { logs } from "../cluster/logs.ts";
-import { clusterOf, type Live } from "../parts/live.ts";
-import { seeState } from "./parts/plan.ts";
-import { readRun, sparkTarget } from "./parts/read.ts";
+import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { seeState } from "./applications/plan.ts";
+import { readRun, sparkTarget } from "./applications/read.ts";
 
 const executor = { usage: "ID", summary: "an executor instead of the driver", min: 1, max: 999_999 };
 const { since, grep, tail, container } = logs.params;

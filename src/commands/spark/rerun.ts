@@ -1,9 +1,9 @@
 // `spark rerun`: an application runs again, perhaps with other sizes; a schedule gets a run now.
-import { type Asking, defineChange } from "../../core/action.ts";
-import { type JsonObject, textAt } from "../../core/json.ts";
-import { apiVersionOf, labelsOf, typedName } from "../../core/kube.ts";
-import { type Draft, objectChanges } from "../../core/plan.ts";
-import type { Prices } from "../../core/prices.ts";
+import { type Asking, defineChange } from "../../core/verbs/action.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { apiVersionOf, labelsOf, typedName } from "../../core/kube/kube.ts";
+import { type Draft, objectChanges } from "../../core/records/plan.ts";
+import type { Prices } from "../../core/config/prices.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import {
@@ -15,12 +15,12 @@ import {
   submissionOf,
 } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../parts/change.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../parts/made-from.ts";
-import { costOf } from "./parts/cost.ts";
-import { asApply, asDelete, goalOf, onApplications, ownersOf, seeState, workIsLost } from "./parts/plan.ts";
-import { sparkTarget } from "./parts/read.ts";
-import { merged, resizeParams, resizePatch } from "./parts/resize.ts";
+import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../../changes/drafts/change.ts";
+import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { costOf } from "./applications/cost.ts";
+import { asApply, asDelete, goalOf, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
+import { sparkTarget } from "./applications/read.ts";
+import { merged, resizeParams, resizePatch } from "./applications/resize.ts";
 
 export const sparkRerun = defineChange({
   name: "spark rerun",

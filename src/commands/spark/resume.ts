@@ -1,13 +1,13 @@
 // `spark resume`: a suspended application starts a new run; a schedule starts runs again.
-import { defineChange } from "../../core/action.ts";
-import { typedName } from "../../core/kube.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
-import { momentAt } from "../../diagnosis/times.ts";
+import { momentAt } from "../diagnose/times.ts";
 import { hasEnded, isSchedule, isSuspended, stateOf, submissionOf } from "../../kubernetes/spark/application.ts";
-import { boundTo, draft, mergePatchWhile, spoken } from "../parts/change.ts";
-import { readLive } from "../parts/live.ts";
-import { asApply, goalOf, notAcknowledged, ownersOf, patchBoth, seeState } from "./parts/plan.ts";
-import { sparkTarget } from "./parts/read.ts";
+import { boundTo, draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { asApply, goalOf, notAcknowledged, ownersOf, patchBoth, seeState } from "./applications/plan.ts";
+import { sparkTarget } from "./applications/read.ts";
 
 export const sparkResume = defineChange({
   name: "spark resume",

@@ -1,22 +1,22 @@
 // `spark size`: what a run requests, how that comes about, and what to change.
-import { defineRead } from "../../core/action.ts";
-import { type JsonObject, textAt } from "../../core/json.ts";
-import { message, type Part } from "../../core/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { runsOf } from "../../diagnosis/spark/runs.ts";
-import { troubleOf } from "../../diagnosis/spark/trouble.ts";
-import { worldOf } from "../../diagnosis/world.ts";
+import { runsOf } from "../diagnose/spark/runs.ts";
+import { troubleOf } from "../diagnose/spark/trouble.ts";
+import { worldOf } from "../diagnose/world.ts";
 import { adviceFor, executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../kubernetes/spark/memory.ts";
 import { type PodSize, type RunSize, sizeOf } from "../../kubernetes/spark/size.ts";
-import { collect } from "../cluster/diagnosis/collect.ts";
-import { asPolicyLets } from "../cluster/diagnosis/without-logs.ts";
-import { spoken } from "../parts/change.ts";
-import { clusterOf, readLive } from "../parts/live.ts";
-import { hourlyCost } from "./parts/cost.ts";
-import { sparkTarget } from "./parts/read.ts";
-import { button, line, small } from "./parts/words.ts";
+import { collect } from "../diagnose/gather/collect.ts";
+import { asPolicyLets } from "../diagnose/gather/without-logs.ts";
+import { spoken } from "../../changes/drafts/change.ts";
+import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { hourlyCost } from "./applications/cost.ts";
+import { sparkTarget } from "./applications/read.ts";
+import { button, line, small } from "./applications/words.ts";
 
 export const sparkSize = defineRead({
   name: "spark size",

@@ -1,13 +1,13 @@
 // `spark status`: the state of one application or schedule, and what its run costs.
-import { defineRead } from "../../core/action.ts";
-import { type JsonObject, numberAt, textAt } from "../../core/json.ts";
-import { type Button, message, type Part, time } from "../../core/message.ts";
-import { durationText } from "../../core/params.ts";
-import type { Prices } from "../../core/prices.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
+import { type Button, message, type Part, time } from "../../core/messages/message.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import type { Prices } from "../../core/config/prices.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { brief } from "../../diagnosis/brief.ts";
-import { reasonIn } from "../../diagnosis/log-reason.ts";
-import { momentAt } from "../../diagnosis/times.ts";
+import { brief } from "../diagnose/brief.ts";
+import { reasonIn } from "../diagnose/log-reason.ts";
+import { momentAt } from "../diagnose/times.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
 import {
   driverOf,
@@ -19,10 +19,10 @@ import {
   runSpecOf,
 } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { spoken } from "../parts/change.ts";
-import { costOf, hourlyCost } from "./parts/cost.ts";
-import { readRuns, sparkTarget, type WithRuns } from "./parts/read.ts";
-import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./parts/words.ts";
+import { spoken } from "../../changes/drafts/change.ts";
+import { costOf, hourlyCost } from "./applications/cost.ts";
+import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
+import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./applications/words.ts";
 
 interface Facts extends WithRuns {
   readonly now: number;

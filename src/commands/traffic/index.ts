@@ -1,7 +1,7 @@
 // Verbs on where requests go.
 
-import { canary } from "./canary.ts";
-import { stopCanary } from "./stop.ts";
+import { canary } from "../canary/canary.ts";
+import { stopCanary } from "../canary/stop.ts";
 import { switchService } from "./switch.ts";
 import { traffic } from "./traffic.ts";
 

@@ -1,17 +1,17 @@
 // `switch`: blue-green by one label of a Service's selector.
-import { defineChange } from "../../core/action.ts";
-import { type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
-import { fullName, typedName } from "../../core/kube.ts";
-import { target, wordOf } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { target, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { isReady } from "../../diagnosis/release.ts";
+import { isReady } from "../diagnose/release.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 import { endpointsIn } from "../cluster/pages/endpoints.ts";
 import { counted } from "../cluster/pages/related.ts";
-import { draft, spoken } from "../parts/change.ts";
-import { clusterOf, readLive } from "../parts/live.ts";
-import { podsWith, slicesOf } from "./parts/behind.ts";
-import { routingChange, whyControlled } from "./parts/routing-change.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { podsWith, slicesOf } from "../../kubernetes/live/behind.ts";
+import { routingChange, whyControlled } from "./routing/routing-change.ts";
 
 function readLabel(text: string): { readonly key: string; readonly value: string } | Refusal {
   const [, key, value] = /^([\w./-]{1,317})=([\w.-]{1,63})$/.exec(text) ?? [];

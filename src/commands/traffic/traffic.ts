@@ -1,17 +1,17 @@
 // `traffic`: routes, the share of each backend, and the state of mutual TLS.
-import { defineRead } from "../../core/action.ts";
-import { type Json, listAt, mapAt, textAt } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import { bold, message, type Piece } from "../../core/message.ts";
-import { clusterIn, scope, type Target } from "../../core/params.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { bold, message, type Piece } from "../../core/messages/message.ts";
+import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { backendsIn, percentOf, routeKinds, rulesIn, whyNotAccepted } from "../../kubernetes/routes.ts";
-import { listerOf } from "../backups/parts/list.ts";
+import { listerOf } from "../../kubernetes/live/list.ts";
 import { counted } from "../cluster/pages/related.ts";
-import { spoken } from "../parts/change.ts";
-import type { Live } from "../parts/live.ts";
-import { mutualTls, rootNamespace } from "./parts/mutual-tls.ts";
+import { spoken } from "../../changes/drafts/change.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
 const rowsMost = 50;
 

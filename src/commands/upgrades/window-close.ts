@@ -1,7 +1,7 @@
 // `window close`: an upgrade window ends early. That ends a freeze, so the rules on `unfreeze` hold too.
-import { defineChange } from "../../core/action.ts";
-import { windowPlaceWords } from "../../core/freezes.ts";
-import { word } from "../../core/params.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { windowPlaceWords } from "../../core/records/freezes.ts";
+import { word } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { unfreeze } from "../emergencies/unfreeze.ts";
 

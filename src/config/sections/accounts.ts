@@ -1,6 +1,6 @@
 // `accounts`: under whose names the bot does what nobody typed.
 import { isReservedName } from "../../core/account.ts";
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import { ownNames, unlessText } from "../checks.ts";
 import { name } from "../kinds.ts";
 

@@ -1,6 +1,6 @@
 // `agents.oauth`: how the company's provider writes the access tokens of agents.
-import type { Config } from "../../core/config.ts";
-import * as s from "../../core/settings.ts";
+import type { Config } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 
 /** RFC 6749, section 3.3: no space, quote or backslash. They also stand between quotes in a header. */
 const scope = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9_.:/@+#-]+$", maxLength: 200 });

@@ -1,5 +1,5 @@
 // `agents`: programs that read and propose over MCP with a person's token.
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import { groups } from "../kinds.ts";
 import { oauth } from "./agent-oauth.ts";
 

@@ -1,5 +1,5 @@
 // `channels`: where people read of requests, and what they mean by short targets there.
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import { channel, clusterName, name } from "../kinds.ts";
 
 export const channels = s.object("Slack channels, by name or id.", ["approvals", "audit"], {

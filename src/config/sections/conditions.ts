@@ -1,13 +1,13 @@
 // What a rule asks: who, what, where and when.
 
-import { ciResults } from "../../core/ci.ts";
-import type { Severity } from "../../core/incident.ts";
-import { severities } from "../../core/incident.ts";
-import type { Calendar, Match, Question } from "../../core/policy.ts";
-import { datasetPattern, gateResults } from "../../core/quality.ts";
-import type { RiskKind } from "../../core/risk.ts";
-import * as s from "../../core/settings.ts";
-import { verbNamed } from "../../core/verb-words.ts";
+import { ciResults } from "../../core/records/ci.ts";
+import type { Severity } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident.ts";
+import type { Calendar, Match, Question } from "../../core/policy/policy.ts";
+import { datasetPattern, gateResults } from "../../core/records/quality.ts";
+import type { RiskKind } from "../../core/policy/risk.ts";
+import * as s from "../../core/config/settings.ts";
+import { verbNamed } from "../../core/verbs/verb-words.ts";
 import { assurance, groups, weekly, weeklyWindow } from "../kinds.ts";
 
 const labelValue = s.kind<string>({ type: "string", maxLength: 63 });

@@ -1,6 +1,6 @@
 // `database`: PostgreSQL in place of the file in the data directory.
-import type { DatabaseConfig } from "../../core/config.ts";
-import * as s from "../../core/settings.ts";
+import type { DatabaseConfig } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 
 export const database = s.object(
   "PostgreSQL 14 to 18 in place of the file in the data directory. Without this section, PostgreSQL is used where the environment has `DATABASE_URL`. With it, the bot does not start without an address.",

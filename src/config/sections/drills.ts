@@ -1,5 +1,5 @@
 // `incidents.drills`: how long a drill lasts, and the times that the team aims for.
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 
 const length = (says: string, usual: string) => s.duration(says, { default: usual, pattern: "^[1-9][0-9]{0,2}[mh]$" });
 

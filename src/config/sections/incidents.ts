@@ -1,10 +1,10 @@
 // `incidents`: who is called, how fast, where updates go, the checklists, and Alertmanager's webhook.
 
-import { clusterLabelKeys } from "../../core/cluster-settings.ts";
-import type { Config } from "../../core/config.ts";
-import { severities } from "../../core/incident.ts";
-import { listAt, textAt } from "../../core/json.ts";
-import * as s from "../../core/settings.ts";
+import { clusterLabelKeys } from "../../core/config/cluster-settings.ts";
+import type { Config } from "../../core/config/config.ts";
+import { severities } from "../../core/records/incident.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import * as s from "../../core/config/settings.ts";
 import { ownNames, within } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";

@@ -1,6 +1,6 @@
 // `jobs`: how much runs at once, and the queue that replicas share.
-import type { JobsConfig } from "../../core/config.ts";
-import * as s from "../../core/settings.ts";
+import type { JobsConfig } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 
 const atOnce = { minimum: 1, maximum: 200 };
 const prefix = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$" });

@@ -1,5 +1,5 @@
 // `limits`: how large and how frequent what people send may be.
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 
 const aMinute = { minimum: 1, maximum: 1_000 };
 

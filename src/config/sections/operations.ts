@@ -1,6 +1,6 @@
 // `http` and `operations`: where people reach the bot, and where a supervisor does.
-import type { OperationsConfig } from "../../core/config.ts";
-import * as s from "../../core/settings.ts";
+import type { OperationsConfig } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 import { channel } from "../kinds.ts";
 
 const port = { minimum: 0, maximum: 65_535 };

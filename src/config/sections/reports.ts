@@ -1,6 +1,6 @@
 // `reports`: commands that the bot types by itself, at times of the week or the month.
-import type { AccountConfig, ReportConfig } from "../../core/config.ts";
-import * as s from "../../core/settings.ts";
+import type { AccountConfig, ReportConfig } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 import { ownNames } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";

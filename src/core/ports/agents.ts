@@ -1,11 +1,11 @@
 // What the MCP server asks of dispatch. Nothing here approves or executes, and nothing throws: a fault is the refusal `internal`.
-import type { Agent, AgentScope } from "../agent.ts";
-import type { Digest } from "../digest.ts";
+import type { Agent, AgentScope } from "../records/agent.ts";
+import type { Digest } from "../json/digest.ts";
 import type { RequestId } from "../ids.ts";
-import type { Message } from "../message.ts";
+import type { Message } from "../messages/message.ts";
 import type { Subject } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
-import type { RequestState } from "../request.ts";
+import type { RequestState } from "../records/request.ts";
 
 /** What a checked access token says. */
 export interface Bearer {

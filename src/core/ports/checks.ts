@@ -1,9 +1,9 @@
 // What routine checks ask of the bot itself, on behalf of one reader.
-import type { SystemPlace, Typed } from "../action.ts";
-import type { CheckMemory } from "../check-memory.ts";
-import type { KubeObject, ObjectRef } from "../kube.ts";
-import type { Target } from "../params.ts";
-import type { RiskFact } from "../risk.ts";
+import type { SystemPlace, Typed } from "../verbs/action.ts";
+import type { CheckMemory } from "../records/check-memory.ts";
+import type { KubeObject, ObjectRef } from "../kube/kube.ts";
+import type { Target } from "../verbs/params.ts";
+import type { RiskFact } from "../policy/risk.ts";
 
 export interface Checks {
   /** Null where the policy would let the reader type this read about these places. Else a sentence that names no object. */

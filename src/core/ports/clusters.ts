@@ -1,10 +1,10 @@
 // What the bot asks of Kubernetes clusters: finding, reading, previewing, writing, watching.
-import type { AppRow } from "../app.ts";
+import type { AppRow } from "../kube/app.ts";
 import type { ClusterName } from "../ids.ts";
-import type { Json } from "../json.ts";
-import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube.ts";
+import type { Json } from "../json/json.ts";
+import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
-import type { FollowedGoal } from "../plan.ts";
+import type { FollowedGoal } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { OpenHelm } from "./helm.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";

@@ -1,7 +1,7 @@
 // Changes in systems beside Kubernetes: what approved requests may make there, sent once and looked up when nobody heard the answer.
 
-import type { TemporaryThing } from "../access.ts";
-import type { Change, EffectChange } from "../plan.ts";
+import type { TemporaryThing } from "../records/access.ts";
+import type { Change, EffectChange } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Clock } from "./clock.ts";
 import type { GoalOutcome, Progress } from "./clusters.ts";

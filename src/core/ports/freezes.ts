@@ -1,6 +1,6 @@
 // What verbs may ask about freezes: those that people set, and all of them with their times.
-import type { FreezesSeen, SetFreeze } from "../freezes.ts";
-import type { Target } from "../params.ts";
+import type { FreezesSeen, SetFreeze } from "../records/freezes.ts";
+import type { Target } from "../verbs/params.ts";
 import type { Person } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
 

@@ -1,6 +1,6 @@
 // The values of a query at one moment, for whoever holds them to bounds.
 
-import type { ObjectRef } from "../kube.ts";
+import type { ObjectRef } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface Gauge {

@@ -1,9 +1,9 @@
 // What verbs may ask about access for a time: the catalogue, the grants, and ending or shortening them.
-import type { AccessConfig, EndedHow, Grant, TemporaryThing } from "../access.ts";
+import type { AccessConfig, EndedHow, Grant, TemporaryThing } from "../records/access.ts";
 import type { RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
-import type { Request } from "../request.ts";
+import type { Request } from "../records/request.ts";
 import type { AccessTargets } from "./access-targets.ts";
 import type { ClusterNames } from "./clusters.ts";
 import type { GrantFilter } from "./store.ts";

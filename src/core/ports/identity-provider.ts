@@ -1,5 +1,5 @@
 // Signing in at an OpenID Provider: the company's IdP, and Slack itself. Two calls around one browser visit.
-import type { StepUp } from "../policy.ts";
+import type { StepUp } from "../policy/policy.ts";
 import type { Refusal } from "../refusal.ts";
 
 /**

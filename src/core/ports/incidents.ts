@@ -1,6 +1,6 @@
 // Incidents as the store keeps them, and as verbs work with them.
 
-import type { Asking } from "../action.ts";
+import type { Asking } from "../verbs/action.ts";
 import type { RequestId } from "../ids.ts";
 import type {
   Incident,
@@ -11,8 +11,8 @@ import type {
   Severity,
   TimelineEntry,
   TimelineKind,
-} from "../incident.ts";
-import type { Report, ReportVersion } from "../incident-report.ts";
+} from "../records/incident.ts";
+import type { Report, ReportVersion } from "../records/incident-report.ts";
 import type { PersonRef } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
 

@@ -1,21 +1,21 @@
 // The ports that actions may need, by name.
 
-import type { PriceList } from "../prices.ts";
+import type { PriceList } from "../config/prices.ts";
 import type { BreakGlasses } from "./break-glass.ts";
-import type { Campaigns } from "./campaigns.ts";
-import type { Canaries } from "./canaries.ts";
+import type { Campaigns } from "../../features/access-reviews/model/port.ts";
+import type { Canaries } from "../../features/canary/model/port.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
 import type { Clusters } from "./clusters.ts";
-import type { Datasets } from "./datasets.ts";
+import type { Datasets } from "../../features/quality/model/port.ts";
 import type { Delegations } from "./delegations.ts";
-import type { Drills } from "./drills.ts";
-import type { FollowUps } from "./follow-ups.ts";
+import type { Drills } from "../../features/incidents/model/drills-port.ts";
+import type { FollowUps } from "../../features/incidents/model/follow-ups-port.ts";
 import type { Freezes } from "./freezes.ts";
 import type { Grants } from "./grants.ts";
 import type { Health } from "./health.ts";
 import type { Identity } from "./identity.ts";
-import type { IncidentReports } from "./incident-reports.ts";
+import type { IncidentReports } from "../../features/incidents/model/reports-port.ts";
 import type { Incidents } from "./incidents.ts";
 import type { Manifests } from "./manifests.ts";
 import type { OnCall } from "./on-call.ts";

@@ -1,5 +1,5 @@
 // Lines of pods that a log system has kept: found by words, counted by the minute, and grouped by what they have in common.
-import type { ClusterMatcher } from "../cluster-scope.ts";
+import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
 export const logLevels = ["error", "warn", "info"] as const;

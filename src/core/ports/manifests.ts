@@ -1,6 +1,6 @@
 // Reading manifests that people hand in, away from the main loop and within limits.
 
-import type { JsonObject } from "../json.ts";
+import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface ManifestDocument {

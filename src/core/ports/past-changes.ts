@@ -1,6 +1,6 @@
 // The changes that the bot has made to an object, as far as anybody may be told of them.
-import type { Invocation, Plan } from "../plan.ts";
-import type { RequestState } from "../request.ts";
+import type { Invocation, Plan } from "../records/plan.ts";
+import type { RequestState } from "../records/request.ts";
 
 export interface PastChange {
   readonly invocation: Invocation;

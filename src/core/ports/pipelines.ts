@@ -1,5 +1,5 @@
 // A CI system as dispatch uses it: results for the policy, and deployments that wait for approval.
-import { type CiCondition, type CiResult, type Commit, pipelineSystem, type TriggeredBy } from "../ci.ts";
+import { type CiCondition, type CiResult, type Commit, pipelineSystem, type TriggeredBy } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sent } from "./effects.ts";
 import type { Systems } from "./systems.ts";

@@ -1,6 +1,6 @@
 // The policy in force and the one that the configuration file offers, for the verbs that change it.
-import type { Digest } from "../digest.ts";
-import type { JsonObject } from "../json.ts";
+import type { Digest } from "../json/digest.ts";
+import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface PolicyText {

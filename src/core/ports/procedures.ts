@@ -1,13 +1,13 @@
 // Runbooks, their runs and schedules: what verbs ask of them, and what the store keeps.
-import type { Asking } from "../action.ts";
+import type { Asking } from "../verbs/action.ts";
 import type { RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
-import type { Calendar } from "../policy.ts";
-import type { ProcedureChange, Repeat } from "../procedure.ts";
+import type { Calendar } from "../policy/policy.ts";
+import type { ProcedureChange, Repeat } from "../records/procedure.ts";
 import type { Refusal } from "../refusal.ts";
-import type { RiskFact } from "../risk.ts";
-import type { Run, RunState, Schedule, StepResult } from "../run.ts";
-import type { Runbook } from "../runbook.ts";
+import type { RiskFact } from "../policy/risk.ts";
+import type { Run, RunState, Schedule, StepResult } from "../records/run.ts";
+import type { Runbook } from "../runbooks/runbook.ts";
 
 export interface Procedures {
   /** As they are accepted now. */

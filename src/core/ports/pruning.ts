@@ -1,6 +1,6 @@
 // What a store knows of pruning: which requests are old enough, what is left of one, and which prunings are not done.
 import type { RequestId } from "../ids.ts";
-import type { RequestState } from "../request.ts";
+import type { RequestState } from "../records/request.ts";
 
 /** What is left of a request whose document was pruned. */
 export interface PrunedRequest {

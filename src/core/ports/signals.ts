@@ -1,7 +1,7 @@
 // What an outside system knows of a place in a cluster: alerts that fire, requests that fail. It helps to tell what is wrong there.
-import type { FiredAlert, SentAlert } from "../alert.ts";
-import type { ClusterScope } from "../cluster-scope.ts";
-import type { Picture } from "../picture.ts";
+import type { FiredAlert, SentAlert } from "../records/alert.ts";
+import type { ClusterScope } from "../config/cluster-scope.ts";
+import type { Picture } from "../messages/picture.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface SignalPlace {

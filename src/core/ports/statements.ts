@@ -1,7 +1,7 @@
 // What the approval service needs from outside dispatch: its callers, its keys, and the way to a callback.
-import type { JsonObject } from "../json.ts";
+import type { JsonObject } from "../json/json.ts";
 import type { Subject } from "../person.ts";
-import type { Outcome } from "../statement.ts";
+import type { Outcome } from "../records/statement.ts";
 
 export interface Caller {
   readonly name: string;

@@ -1,19 +1,19 @@
 // The one truth: requests, audit log, outbox, jobs, locks and settings, changed in durable transactions.
 
-import type { Grant, GrantState } from "../access.ts";
-import type { AuditEvent, AuditFilter, AuditRecord } from "../audit.ts";
-import type { Review, ReviewState } from "../break-glass.ts";
-import type { CheckMemory } from "../check-memory.ts";
-import type { Delegation } from "../delegation.ts";
+import type { Grant, GrantState } from "../records/access.ts";
+import type { AuditEvent, AuditFilter, AuditRecord } from "../records/audit.ts";
+import type { Review, ReviewState } from "../records/break-glass.ts";
+import type { CheckMemory } from "../records/check-memory.ts";
+import type { Delegation } from "../records/delegation.ts";
 import type { DelegationId, HumanId, RequestId } from "../ids.ts";
-import type { Json } from "../json.ts";
-import type { OutboxMessage, OutboxRow, SentMessage } from "../outbox.ts";
-import type { PlannedSetting } from "../plan.ts";
-import type { QualityHistory } from "../quality.ts";
-import type { Request, RequestState } from "../request.ts";
-import type { Schedule } from "../run.ts";
-import type { AccountLink, SignIn } from "../sign-in.ts";
-import type { TimedReads, TimedWrites } from "../timed.ts";
+import type { Json } from "../json/json.ts";
+import type { OutboxMessage, OutboxRow, SentMessage } from "../records/outbox.ts";
+import type { PlannedSetting } from "../records/plan.ts";
+import type { QualityHistory } from "../records/quality.ts";
+import type { Request, RequestState } from "../records/request.ts";
+import type { Schedule } from "../records/run.ts";
+import type { AccountLink, SignIn } from "../records/sign-in.ts";
+import type { TimedReads, TimedWrites } from "../records/timed.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./procedures.ts";

@@ -1,6 +1,6 @@
 // The outside systems that the configuration names, as verbs of theirs use them.
 
-import type { ClusterScope } from "../cluster-scope.ts";
+import type { ClusterScope } from "../config/cluster-scope.ts";
 import type { ChangeMarks } from "./change-marks.ts";
 import type { Gauge } from "./gauge.ts";
 import type { LogSearch } from "./log-search.ts";

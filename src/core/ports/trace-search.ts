@@ -1,5 +1,5 @@
 // Requests that a trace system has kept: those of one service that failed, and the slowest.
-import type { ClusterMatcher } from "../cluster-scope.ts";
+import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface SoughtTraces {

@@ -1,7 +1,7 @@
 // An issue tracker, in which follow-ups become tickets.
 
-import type { FollowUp } from "../follow-up.ts";
-import type { JsonObject } from "../json.ts";
+import type { FollowUp } from "../records/follow-up.ts";
+import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
 
 export const trackerKinds = ["github", "gitlab", "jira-cloud", "jira-data-center"] as const;

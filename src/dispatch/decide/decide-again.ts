@@ -1,12 +1,12 @@
 // The policy's word on a stored request as of now.
 
-import { withVotesOf } from "../../approvals/steps.ts";
-import { approvalStep, verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
-import { asTyped, type Plan } from "../../core/plan.ts";
-import type { Decision } from "../../core/policy.ts";
+import { withVotesOf } from "../../approvals/policy/steps.ts";
+import { approvalStep, verbOf } from "../../features/runbooks/model/step-verbs.ts";
+import { asTyped, type Plan } from "../../core/records/plan.ts";
+import type { Decision } from "../../core/policy/policy.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { isCovered } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isCovered } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { questionAbout } from "../plan/question.ts";
 import { decideNow, type Through } from "./decide-now.ts";

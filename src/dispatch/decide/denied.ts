@@ -1,5 +1,5 @@
 // What somebody reads whose command the policy denies, and what to type next.
-import type { Decision } from "../../core/policy.ts";
+import type { Decision } from "../../core/policy/policy.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 export interface Of {

@@ -1,6 +1,6 @@
 // What each freeze stops at one place: every verb that changes something is asked about as the bot itself would ask.
-import { frozenBy, withFreezes } from "../../approvals/set-freezes.ts";
-import type { Question } from "../../core/policy.ts";
+import { frozenBy, withFreezes } from "../../approvals/freezes/set-freezes.ts";
+import type { Question } from "../../core/policy/policy.ts";
 import type { FreezeTimes, FrozenThere } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";

@@ -1,5 +1,5 @@
 // People as they are, with what others lent them, counted out anew at every look.
-import { type Delegation, isInForce, type Loan } from "../../core/delegation.ts";
+import { type Delegation, isInForce, type Loan } from "../../core/records/delegation.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { isHuman, type Person, refOf } from "../../core/person.ts";
 import type { Clock } from "../../core/ports/clock.ts";

@@ -1,6 +1,6 @@
 // Right before something is done that cannot be undone, nobody counts by what was known of them minutes ago.
-import { groupsOf } from "../../approvals/quorum.ts";
-import { type Request, standingGlass } from "../../core/request.ts";
+import { groupsOf } from "../../approvals/quorum/quorum.ts";
+import { type Request, standingGlass } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { votersOf } from "./standings.ts";
 

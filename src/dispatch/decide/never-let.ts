@@ -1,10 +1,10 @@
 // Whom no rule lets use a verb anywhere is told so before anything is looked for.
-import { mayBeAskedFor, mayEver } from "../../approvals/may-ever.ts";
-import { decidePolicy } from "../../approvals/policy.ts";
+import { mayBeAskedFor, mayEver } from "../../approvals/policy/may-ever.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { accountCannot } from "../../core/account.ts";
-import type { AnyAction } from "../../core/action.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf } from "../../core/policy.ts";
+import { askerOf } from "../../core/policy/policy.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { denied } from "./denied.ts";

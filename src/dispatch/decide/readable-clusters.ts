@@ -1,11 +1,11 @@
 // The clusters as a read may use them: what a rule denies to `get`, `describe` or `events` is refused to it as well.
-import { fitsAny } from "../../approvals/glob.ts";
-import { asGet } from "../../approvals/implied.ts";
-import { decidePolicy } from "../../approvals/policy.ts";
+import { fitsAny } from "../../approvals/policy/glob.ts";
+import { asGet } from "../../approvals/policy/implied.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { placeOf } from "../../changes/object-places.ts";
-import { type Kind, resourceName } from "../../core/kube.ts";
+import { type Kind, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf, type Implied, type Place, type Policy } from "../../core/policy.ts";
+import { askerOf, type Implied, type Place, type Policy } from "../../core/policy/policy.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

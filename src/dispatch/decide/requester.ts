@@ -3,7 +3,7 @@
 import { agentIn, type Person, type PersonRef } from "../../core/person.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Under } from "../../core/request.ts";
+import type { Under } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 
 type Knowing = Pick<Deps, "people" | "inForce">;

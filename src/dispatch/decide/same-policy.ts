@@ -1,5 +1,5 @@
 // Is what a request was decided by still what was accepted last? Asked within the transaction that claims it.
-import { isJsonObject, numberAt } from "../../core/json.ts";
+import { isJsonObject, numberAt } from "../../core/json/json.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 

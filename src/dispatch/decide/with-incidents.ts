@@ -1,20 +1,20 @@
 // Adds to a question what the policy may ask about incidents. A policy that asks nothing about them costs no read.
 
-import { asksAboutIncidents, mayBeAbout } from "../../approvals/match-incident.ts";
-import type { Asking } from "../../core/action.ts";
-import type { Incident } from "../../core/incident.ts";
-import type { OpenIncident, SetBy } from "../../core/incident-powers.ts";
+import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-incident.ts";
+import type { Asking } from "../../core/verbs/action.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import type { OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
 import type { PersonRef } from "../../core/person.ts";
 import { isHuman, refOf } from "../../core/person.ts";
-import type { Question } from "../../core/policy.ts";
-import { askerOf } from "../../core/policy.ts";
+import type { Question } from "../../core/policy/policy.ts";
+import { askerOf } from "../../core/policy/policy.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { whyNotFiring } from "../incident-record/alert-sources.ts";
-import { ongoingIncidents } from "../incident-record/find.ts";
-import { type GateReader, withGates } from "../quality/gate.ts";
+import { whyNotFiring } from "../../features/incidents/record/alert-sources.ts";
+import { ongoingIncidents } from "../../features/incidents/record/find.ts";
+import { type GateReader, withGates } from "../../features/quality/gate.ts";
 import { whyAnother } from "./requester.ts";
 import { withCi } from "./with-ci.ts";
 

@@ -1,9 +1,9 @@
 // Which freezes people have set, as the store says now: what can't be read, or is too old, denies changes.
 
-import { windowsOf } from "../../approvals/calendar-windows.ts";
-import { asksForTime, courseOf } from "../../approvals/freeze-course.ts";
-import { windowsToCome, zoneOf } from "../../approvals/freeze-times.ts";
-import { asFreeze } from "../../approvals/set-freezes.ts";
+import { windowsOf } from "../../approvals/freezes/calendar-windows.ts";
+import { asksForTime, courseOf } from "../../approvals/freezes/freeze-course.ts";
+import { windowsToCome, zoneOf } from "../../approvals/freezes/freeze-times.ts";
+import { asFreeze } from "../../approvals/freezes/set-freezes.ts";
 import {
   type FreezesSeen,
   freezesMaxAgeMs,
@@ -11,10 +11,10 @@ import {
   readSetFreezes,
   type SetFreeze,
   scopeWords,
-} from "../../core/freezes.ts";
+} from "../../core/records/freezes.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { numberAt, textAt } from "../../core/json.ts";
-import type { Calendar, Freeze, Match } from "../../core/policy.ts";
+import { numberAt, textAt } from "../../core/json/json.ts";
+import type { Calendar, Freeze, Match } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { CalendarWindow, Freezes, FreezesNow, FreezeTimes } from "../../core/ports/freezes.ts";
 import type { Job, Store } from "../../core/ports/store.ts";

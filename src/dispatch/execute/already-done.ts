@@ -1,14 +1,14 @@
 // Ends a request whose goal is reached, right before it would run or as soon as another request has reached it.
 
-import { canonicalJson } from "../../core/digest.ts";
-import { releaseIn } from "../../core/helm.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { releaseIn } from "../../core/records/helm.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { at, textAt } from "../../core/json.ts";
-import { fullName } from "../../core/kube.ts";
-import { objectChanges, type Plan, type PreviewedChange } from "../../core/plan.ts";
+import { at, textAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { objectChanges, type Plan, type PreviewedChange } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { meaningFor } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";

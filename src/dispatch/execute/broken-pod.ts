@@ -1,7 +1,7 @@
 // The pod that a rollout waits for in vain: a StatefulSet that makes its pods in order lets a broken one become ready before it
 // replaces it, also where the change would mend it (kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback").
-import { at, textAt } from "../../core/json.ts";
-import type { KubeObject, ObjectRef } from "../../core/kube.ts";
+import { at, textAt } from "../../core/json/json.ts";
+import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,10 +1,10 @@
 // A change in an outside system, carried out and read back: the intent before the call, an unknown outcome looked up, never guessed.
 import { effectView } from "../../changes/effect.ts";
-import type { EffectChange, Goal } from "../../core/plan.ts";
+import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Effect, isOnlyAnswered, notReadBack, type Sent } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request, StepRecord } from "../../core/request.ts";
+import type { Request, StepRecord } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
 import { transition } from "../request/transition.ts";

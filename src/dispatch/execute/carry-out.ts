@@ -1,11 +1,11 @@
 // Carries out the changes of a claimed request, one after another; resumable: what is already done is not done again.
 
-import type { Holder } from "../../approvals/events.ts";
-import { fullName, isEviction } from "../../core/kube.ts";
-import { objectChanges, type PlannedChange, type PreviewedChange } from "../../core/plan.ts";
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { fullName, isEviction } from "../../core/kube/kube.ts";
+import { objectChanges, type PlannedChange, type PreviewedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { makeTokenFirst } from "../access/make-token.ts";
+import type { Request } from "../../core/records/request.ts";
+import { makeTokenFirst } from "../../features/access/make-token.ts";
 import { clusterConfig } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
 import { againText } from "../parse/command-text.ts";
@@ -27,7 +27,7 @@ import { lookUp } from "./look-up.ts";
 import { mayWrite } from "./may-write.ts";
 import { roomFor } from "./room.ts";
 import { setSetting } from "./set-setting.ts";
-import { startProcedure } from "./start-procedure.ts";
+import { startProcedure } from "../../features/runbooks/start.ts";
 import { lostOrHalted, record } from "./step.ts";
 import { changedWords, sameChange, type WriteResult, writeChange } from "./write-change.ts";
 

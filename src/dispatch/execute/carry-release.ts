@@ -1,10 +1,10 @@
 // Runs Helm for an approved change. The stored release says how it ended, also after a restart.
 
-import { askerName } from "../../core/agent.ts";
-import { isPending, type ReleaseChange, releaseWords, revisionAfter } from "../../core/helm.ts";
+import { askerName } from "../../core/records/agent.ts";
+import { isPending, type ReleaseChange, releaseWords, revisionAfter } from "../../core/records/helm.ts";
 import type { Helm } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./carry-out.ts";

@@ -1,10 +1,10 @@
 // What carries out one change of a plan in an outside system.
-import { membershipIn } from "../../core/membership.ts";
-import type { EffectChange } from "../../core/plan.ts";
+import { membershipIn } from "../../core/records/membership.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { membershipEffect } from "../access/membership.ts";
+import type { Request } from "../../core/records/request.ts";
+import { membershipEffect } from "../../features/access/membership.ts";
 import type { Deps } from "../deps.ts";
 import { noSuchSystem } from "../plan/prepare.ts";
 

@@ -1,13 +1,13 @@
 // Execution of an approved request: lock, observe and decide again, claim, write each change once, hand over to verification.
 
-import type { Holder } from "../../approvals/events.ts";
-import { unreadable } from "../../approvals/unreadable.ts";
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
-import { fullName } from "../../core/kube.ts";
-import { asTyped, changedObjects, changesOnlySettings } from "../../core/plan.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { asTyped, changedObjects, changesOnlySettings } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { type Request, standingGlass } from "../../core/request.ts";
-import { markedAsInDrill } from "../../incidents/drill.ts";
+import { type Request, standingGlass } from "../../core/records/request.ts";
+import { markedAsInDrill } from "../../features/incidents/model/drill.ts";
 import { append } from "../append.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
@@ -15,11 +15,11 @@ import { lookAfresh } from "../decide/look-afresh.ts";
 import { whyNotUnder } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
 import { glassNow, goesThroughFreezes } from "../emergencies/break-glass.ts";
-import { incidentGuard } from "../incident-record/bound.ts";
+import { incidentGuard } from "../../features/incidents/record/bound.ts";
 import { notKnownHere } from "../known-here.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
-import { whyStepIsGated } from "../quality/step.ts";
+import { whyStepIsGated } from "../../features/quality/step.ts";
 import { requestEvent } from "../record.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";

@@ -1,19 +1,19 @@
 // What the steps of an execution share: who holds it, how long a claim and a write may last, what came of it.
 
-import type { Holder } from "../../approvals/events.ts";
-import { verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
-import type { Asking } from "../../core/action.ts";
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { verbOf } from "../../features/runbooks/model/step-verbs.ts";
+import type { Asking } from "../../core/verbs/action.ts";
 import type { Person } from "../../core/person.ts";
-import type { Plan, PlannedChange } from "../../core/plan.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request, StepRecord } from "../../core/request.ts";
-import { roleOf } from "../../core/role.ts";
+import type { Request, StepRecord } from "../../core/records/request.ts";
+import { roleOf } from "../../core/kube/role.ts";
 import { requesterOf, whyAnother } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { invokeAgain } from "../parse/invoke.ts";
 import { prepare } from "../plan/prepare.ts";
-import type { PortsFor } from "../ports.ts";
+import type { PortsFor } from "../../app/ports.ts";
 import type { Watchers } from "./verify.ts";
 
 /** A write is abandoned after this; shorter than the lease, so that nothing is sent under a lease that is over. */

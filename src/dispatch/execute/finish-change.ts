@@ -1,6 +1,6 @@
 // What follows a write that has landed and is recorded.
-import type { PreviewedChange } from "../../core/plan.ts";
-import type { Request } from "../../core/request.ts";
+import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
 import { type Acting, finishDeadlineMs } from "./executing.ts";
 
 export async function finishChange(

@@ -1,6 +1,6 @@
 // Follows a Rollout until its pods run the template that was written to the Deployment in its `workloadRef`.
-import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json.ts";
-import type { Goal } from "../../core/plan.ts";
+import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { sameMeaning } from "../../kubernetes/normalise.ts";

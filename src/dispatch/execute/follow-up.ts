@@ -1,11 +1,11 @@
 // A later stage of a plan: asked for by itself once the first one is done, as a request of its own.
 
-import { unreadable } from "../../approvals/unreadable.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
-import { message } from "../../core/message.ts";
+import { message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { awaitsFollowUp, type Request } from "../../core/request.ts";
+import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 import { decideNow } from "../decide/decide-now.ts";
 import { denied } from "../decide/denied.ts";
 import { requesterOf } from "../decide/requester.ts";

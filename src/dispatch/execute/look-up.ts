@@ -1,11 +1,11 @@
 // After a call whose outcome is unknown: look at the world, and make sure that nothing can land late.
-import { listAt, numberAt, textAt } from "../../core/json.ts";
-import type { KubeObject } from "../../core/kube.ts";
-import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube.ts";
-import type { PreviewedChange } from "../../core/plan.ts";
+import { listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { clusterConfig } from "../deps.ts";
 import { transition } from "../request/transition.ts";
 import { type Acting, type Carried, type CutShort, leaseMs, type One, writeDeadlineMs } from "./executing.ts";

@@ -1,12 +1,12 @@
 // Whether anything may be written for a request at this very moment: asked before each change, and again right before it is sent.
 
-import { isInForce } from "../../approvals/freeze.ts";
-import { haltedNow } from "../../approvals/life-words.ts";
-import { frozenBy } from "../../approvals/set-freezes.ts";
-import { verbOf } from "../../commands/runbooks/parts/step-verbs.ts";
-import { changesOnlySettings, procedureIn } from "../../core/plan.ts";
+import { isInForce } from "../../approvals/freezes/freeze.ts";
+import { haltedNow } from "../../approvals/lifecycle/words.ts";
+import { frozenBy } from "../../approvals/freezes/set-freezes.ts";
+import { verbOf } from "../../features/runbooks/model/step-verbs.ts";
+import { changesOnlySettings, procedureIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { policyWithFreezes, type Through } from "../decide/decide-now.ts";
 import { requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";

@@ -1,14 +1,14 @@
 // After an interruption: what was being done is looked up, never repeated blindly, and then brought to its end.
 
-import type { Holder } from "../../approvals/events.ts";
-import { meetingEach } from "../../approvals/strictest.ts";
-import { unreadable } from "../../approvals/unreadable.ts";
-import { quorumOf } from "../../approvals/who-counts.ts";
-import { releaseIn } from "../../core/helm.ts";
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { meetingEach } from "../../approvals/policy/strictest.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { quorumOf } from "../../approvals/quorum/who-counts.ts";
+import { releaseIn } from "../../core/records/helm.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { changesOnlySettings, objectChanges } from "../../core/plan.ts";
+import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { type Request, standingGlass } from "../../core/request.ts";
+import { type Request, standingGlass } from "../../core/records/request.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
 import { lookAfresh } from "../decide/look-afresh.ts";
@@ -17,7 +17,7 @@ import { clusterConfig, type Deps } from "../deps.ts";
 import { glassNow, goesThroughFreezes } from "../emergencies/break-glass.ts";
 import { notKnownHere } from "../known-here.ts";
 import { againText } from "../parse/command-text.ts";
-import { whyStepIsGated } from "../quality/step.ts";
+import { whyStepIsGated } from "../../features/quality/step.ts";
 import { haltOver } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { carryOut } from "./carry-out.ts";

@@ -1,8 +1,8 @@
 // A call that the server turned away without doing anything: how long, and how often, it is tried again.
-import { isEviction } from "../../core/kube.ts";
-import type { PreviewedChange } from "../../core/plan.ts";
+import { isEviction } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { evictionWithinMs } from "../../kubernetes/drain.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./carry-out.ts";

@@ -1,20 +1,20 @@
 // Changes one of the bot's own settings for a claimed request: compared with what was countersigned, set and recorded in one go.
 
-import type { AuditEvent } from "../../core/audit.ts";
-import { digestOf } from "../../core/digest.ts";
-import { isHalt } from "../../core/halt.ts";
-import { at, isJsonObject, type Json, mapAt, numberAt, textAt } from "../../core/json.ts";
-import type { PlannedSetting, SettingChange } from "../../core/plan.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { isHalt } from "../../core/records/halt.ts";
+import { at, isJsonObject, type Json, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request, StepRecord } from "../../core/request.ts";
+import type { Request, StepRecord } from "../../core/records/request.ts";
 import { append } from "../append.ts";
-import { beginCampaign } from "../campaigns/stored.ts";
+import { beginCampaign } from "../../features/access-reviews/stored.ts";
 import type { Deps } from "../deps.ts";
 import { freezeJob } from "../emergencies/freezes.ts";
 import { plainEvent, requestEvent } from "../record.ts";
 import { transition } from "../request/transition.ts";
-import { followFreeze } from "../windows/stored.ts";
+import { followFreeze } from "../../features/upgrades/stored.ts";
 import type { CutShort, Executing, One } from "./executing.ts";
 import { entryOf, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";

@@ -1,5 +1,5 @@
 // One entry of a setting that is a list, by its name.
-import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 
 /** null where the list has none of that name. */
 export function entryOf(list: Json | null, name: string): JsonObject | null {

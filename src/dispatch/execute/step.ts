@@ -1,8 +1,8 @@
 // Records what happened to one change of a request, under the fence of whoever holds it.
 import { changeView } from "../../changes/view.ts";
-import type { PlannedChange } from "../../core/plan.ts";
+import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { Request, StepRecord } from "../../core/request.ts";
+import type { Request, StepRecord } from "../../core/records/request.ts";
 import { transition } from "../request/transition.ts";
 import type { CutShort, Executing, One } from "./executing.ts";
 

@@ -1,20 +1,20 @@
 // Watching a written result to its end: "done" is said only after it was read back.
 
-import type { Holder } from "../../approvals/events.ts";
-import { isHalt } from "../../core/halt.ts";
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { isHalt } from "../../core/records/halt.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { type Json, textAt } from "../../core/json.ts";
-import type { ObjectRef } from "../../core/kube.ts";
-import type { Goal } from "../../core/plan.ts";
+import { type Json, textAt } from "../../core/json/json.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { followAccess } from "../access/follow-access.ts";
-import { activate, lookAtGrant } from "../access/follow-request.ts";
-import { followCanary } from "../canary/follow.ts";
+import type { Request } from "../../core/records/request.ts";
+import { followAccess } from "../../features/access/follow-access.ts";
+import { activate, lookAtGrant } from "../../features/access/follow-request.ts";
+import { followCanary } from "../../features/canary/follow.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
-import { followResult } from "../quality/follow.ts";
+import { followResult } from "../../features/quality/follow.ts";
 import type { CardDeps } from "../request/messages.ts";
 import { otherHalt } from "../request/on-hold.ts";
 import { refreshCard } from "../request/refresh-card.ts";
@@ -29,7 +29,7 @@ import { followStatus } from "./follow-status.ts";
 import { followTemplate, isTemplateGoal } from "./follow-template.ts";
 import { markLater } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
-import { followProcedure } from "./start-procedure.ts";
+import { followProcedure } from "../../features/runbooks/start.ts";
 import { stillSo } from "./still-so.ts";
 
 /** The results that this process watches, and how to end it. */

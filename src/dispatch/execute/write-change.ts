@@ -1,10 +1,10 @@
 // Sends one approved call, guarded by the object as it is now, and compares what was stored with what was approved.
 
 import { boundContent } from "../../changes/bound.ts";
-import { digestOf } from "../../core/digest.ts";
-import { mapAt, textAt } from "../../core/json.ts";
-import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube.ts";
-import type { PreviewedChange } from "../../core/plan.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { mapAt, textAt } from "../../core/json/json.ts";
+import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { withoutAllocated } from "../../kubernetes/allocated.ts";

@@ -1,5 +1,5 @@
 // A text in another language, such as PromQL: it stays as it was typed, and the flags around it are read.
-import type { AnyAction } from "../../core/action.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { nameAndTarget } from "./name-and-target.ts";
 import { readFlags } from "./read-flags.ts";
 

@@ -1,5 +1,5 @@
 // The words and flags of `dataos-ctl`. Source: dataos.info, interfaces/cli: the groups get, resource and runtime.
-import { nearest } from "../../core/nearest.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 const verbs: readonly string[] = [

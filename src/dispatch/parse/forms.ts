@@ -1,5 +1,5 @@
 // Forms for verbs that take a manifest: what they ask for when none came along, and when others changed what it sets.
-import { bold, message, type Part } from "../../core/message.ts";
+import { bold, message, type Part } from "../../core/messages/message.ts";
 import type { Form } from "../../core/ports/surface.ts";
 import type { FieldConflict } from "../../core/refusal.ts";
 import { managerWords } from "../../kubernetes/field-managers.ts";

@@ -1,5 +1,5 @@
 // A pod that is gone may still be meant: its log may be kept elsewhere.
-import type { Target } from "../../core/params.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";

@@ -1,13 +1,13 @@
 // From parsed words to an invocation: targets resolved, arguments read, and the form of it that is stored and run again.
 
-import type { AnyAction } from "../../core/action.ts";
-import { textAt } from "../../core/json.ts";
-import { exactName, fullName, type ObjectRef } from "../../core/kube.ts";
-import { type Param, readArgs, type Target } from "../../core/params.ts";
-import type { Invocation } from "../../core/plan.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { textAt } from "../../core/json/json.ts";
+import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import { type Param, readArgs, type Target } from "../../core/verbs/params.ts";
+import type { Invocation } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { findPlace } from "../access/place.ts";
+import { findPlace } from "./access-place.ts";
 import { commandText } from "./command-text.ts";
 import { backToText, isText } from "./last-word.ts";
 import type { Parsed } from "./parse.ts";

@@ -1,5 +1,5 @@
 // A command with its wrong flag put right, or left out.
-import { escapedText } from "../../core/command-text.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
 import { isRefusal, type WrongFlag } from "../../core/refusal.ts";
 import { type Parsed, parse, type Verbs } from "./parse.ts";
 import { plainText } from "./words.ts";

@@ -1,8 +1,8 @@
 // The last look at the refusal of a typed command: where the person can mend it, it ends with that command, mended.
-import { commandsIn, orCommands } from "../../core/command-text.ts";
+import { commandsIn, orCommands } from "../../core/verbs/command-text.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import { verbWord } from "../../core/verb-words.ts";
+import { verbWord } from "../../core/verbs/verb-words.ts";
 import { commandText } from "./command-text.ts";
 import { withFlagMended } from "./mended-flag.ts";
 import { isName, longestCommand, withValueMended, withValues, withWrongNamed } from "./mended-value.ts";

@@ -1,7 +1,7 @@
 // What a person reads when a target's words mean nothing, or several things: what was meant is offered, never guessed.
-import { orCommands } from "../../core/command-text.ts";
-import { fullName, type ObjectRef, typedName } from "../../core/kube.ts";
-import { nearest } from "../../core/nearest.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { fullName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";

@@ -1,12 +1,12 @@
 // From a command's text to the verb and what was typed for each of its parameters.
 
-import { reasonAfter } from "../../commands/parts/reason.ts";
-import type { AnyAction } from "../../core/action.ts";
-import { orCommands } from "../../core/command-text.ts";
-import { nearest } from "../../core/nearest.ts";
+import { reasonAfter } from "../../core/verbs/reason.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { toldWords, verbNamed } from "../../core/verb-words.ts";
+import { toldWords, verbNamed } from "../../core/verbs/verb-words.ts";
 import { asTypedParam, flagsApart } from "./as-typed.ts";
 import { commandText } from "./command-text.ts";
 import { fromDataosCtl } from "./dataos-ctl.ts";

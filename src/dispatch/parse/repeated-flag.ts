@@ -1,5 +1,5 @@
 // Refuses a flag that takes one value and got several, and offers the command with each of them.
-import { orCommands } from "../../core/command-text.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-words.ts";

@@ -1,6 +1,6 @@
 // Which commands the bot may type by itself: whole ones that read.
-import type { AnyAction } from "../../core/action.ts";
-import { escapedText } from "../../core/command-text.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { parse, type Verbs } from "./parse.ts";
 import { isRight } from "./place-words.ts";

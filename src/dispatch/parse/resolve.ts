@@ -1,10 +1,10 @@
 // From the words of a target to the one object that is meant: given, from the thread, from the channel, or by being unique.
 
-import { chosenBy } from "../../commands/cluster/parts/chosen-by.ts";
-import { isBuiltInGroup } from "../../core/built-in-groups.ts";
-import type { Kind, ObjectRef } from "../../core/kube.ts";
-import { resourceName } from "../../core/kube.ts";
-import type { Target, TargetSpec } from "../../core/params.ts";
+import { chosenBy } from "../../kubernetes/chosen-by.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
+import type { Kind, ObjectRef } from "../../core/kube/kube.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import type { Target, TargetSpec } from "../../core/verbs/params.ts";
 import type { Cluster, ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";

@@ -1,5 +1,5 @@
 // `get operator`, and `apply` of an operator's manifest: a system's verb by another spelling, only where that system is configured.
-import type { AnyAction } from "../../core/action.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";

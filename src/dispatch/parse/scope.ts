@@ -1,5 +1,5 @@
 // Targets that are no object: a cluster alone, or a namespace.
-import type { Target } from "../../core/params.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { meansNamespace } from "./kind-words.ts";

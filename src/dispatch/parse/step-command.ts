@@ -1,7 +1,7 @@
 // Which commands may be a step of a runbook.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Automation } from "../../core/verb-traits.ts";
+import type { Automation } from "../../core/verbs/verb-traits.ts";
 import { isBuiltInKind } from "./kind-words.ts";
 import { type Parsed, parse, type Verbs } from "./parse.ts";
 import { readTarget } from "./target.ts";

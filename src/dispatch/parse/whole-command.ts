@@ -1,7 +1,7 @@
 // What somebody reads who left a word out, or typed a wrong one: the whole command, with what they typed and, for the rest, what an example has.
-import type { AnyAction } from "../../core/action.ts";
-import { commandsIn } from "../../core/command-text.ts";
-import type { Param } from "../../core/params.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { commandsIn } from "../../core/verbs/command-text.ts";
+import type { Param } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-words.ts";

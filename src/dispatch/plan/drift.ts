@@ -2,9 +2,9 @@
 import { boundDifferences } from "../../changes/bound.ts";
 import { changeView } from "../../changes/view.ts";
 import { briefValue } from "../../changes/words.ts";
-import { digestOf } from "../../core/digest.ts";
-import { objectChanges, type Plan, type PlannedChange } from "../../core/plan.ts";
-import { ruleJson } from "../../core/rights.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
+import { ruleJson } from "../../core/kube/rights.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { sidesOf } from "../../kubernetes/left-out.ts";
 import { riskContent } from "./plan-digest.ts";

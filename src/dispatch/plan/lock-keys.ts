@@ -1,10 +1,10 @@
 // What a plan works on, as keys of locks and of turns.
 
 import { changeView } from "../../changes/view.ts";
-import { releaseIn } from "../../core/helm.ts";
-import { fullName } from "../../core/kube.ts";
-import type { Plan } from "../../core/plan.ts";
-import { changedObjects } from "../../core/plan.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { changedObjects } from "../../core/records/plan.ts";
 
 export function lockKeys(plan: Plan): readonly string[] {
   const release = releaseIn(plan.changes);

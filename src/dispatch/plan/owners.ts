@@ -1,16 +1,16 @@
 // Before any change: would the object's owner revert it? An object that names no owner costs no call.
 
-import { provenOwner, readIfPossible, sourceWords } from "../../commands/gitops/parts/owners.ts";
-import type { Live } from "../../commands/parts/live.ts";
-import type { Asking } from "../../core/action.ts";
-import { releaseIn } from "../../core/helm.ts";
-import { mapAt, numberAt, textAt } from "../../core/json.ts";
-import { fullName, isEviction } from "../../core/kube.ts";
-import { durationText } from "../../core/params.ts";
-import { objectChanges, type Plan, type PreviewedChange } from "../../core/plan.ts";
+import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import type { Asking } from "../../core/verbs/action.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { fullName, isEviction } from "../../core/kube/kube.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { objectChanges, type Plan, type PreviewedChange } from "../../core/records/plan.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { severalAtOnce } from "../../core/several-at-once.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claims.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";

@@ -2,13 +2,13 @@
 import { effectGoalContent } from "../../changes/effect.ts";
 import { identityOf, sealText } from "../../changes/object-content.ts";
 import { changeView, type Identities } from "../../changes/view.ts";
-import type { PlannedAccess } from "../../core/access.ts";
-import { type Digest, digestOf } from "../../core/digest.ts";
-import type { Json, JsonObject } from "../../core/json.ts";
-import type { Goal, Invocation, PlannedChange } from "../../core/plan.ts";
-import { ruleJson } from "../../core/rights.ts";
-import type { RiskFact } from "../../core/risk.ts";
-import type { PlannedEnd } from "../../core/timed.ts";
+import type { PlannedAccess } from "../../core/records/access.ts";
+import { type Digest, digestOf } from "../../core/json/digest.ts";
+import type { Json, JsonObject } from "../../core/json/json.ts";
+import type { Goal, Invocation, PlannedChange } from "../../core/records/plan.ts";
+import { ruleJson } from "../../core/kube/rights.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PlannedEnd } from "../../core/records/timed.ts";
 
 export interface Meaning {
   readonly verb: string;

@@ -1,17 +1,17 @@
 // Which ready pods a new pod template replaces: going back from a rollout that is stuck leaves those that never went.
-import { listRevisions } from "../../commands/cluster/parts/revisions.ts";
-import { mapAt } from "../../core/json.ts";
-import { fullName, type KubeObject } from "../../core/kube.ts";
+import { listRevisions } from "../../kubernetes/live/revisions.ts";
+import { mapAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import {
   type ObjectChange,
   objectChanges,
   type PlannedChange,
   type PreviewedChange,
   withObjects,
-} from "../../core/plan.ts";
+} from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { RiskFact } from "../../core/risk.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import { withoutHash } from "../../kubernetes/history.ts";
 import { sameMeaning } from "../../kubernetes/normalise.ts";
 

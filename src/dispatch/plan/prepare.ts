@@ -1,12 +1,12 @@
 // From an invocation to a plan: observe, decide, dry-run, risk facts, digest. Nothing is changed.
 
-import { riskFactsOf } from "../../approvals/risks.ts";
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { asApproved } from "../../changes/bound.ts";
 import { systemKey } from "../../changes/effect.ts";
 import { changeView, type Identities } from "../../changes/view.ts";
-import type { AnyAction, Asking } from "../../core/action.ts";
-import { fullName, type KubeObject } from "../../core/kube.ts";
-import { membershipIn } from "../../core/membership.ts";
+import type { AnyAction, Asking } from "../../core/verbs/action.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { membershipIn } from "../../core/records/membership.ts";
 import {
   type Change,
   type Draft,
@@ -16,16 +16,16 @@ import {
   type Plan,
   type PlannedChange,
   type PreviewedChange,
-} from "../../core/plan.ts";
+} from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { RiskFact } from "../../core/risk.ts";
-import { severalAtOnce } from "../../core/several-at-once.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { meaningFor } from "../../kubernetes/normalise.ts";
-import { whyNoToken } from "../access/make-token.ts";
+import { whyNoToken } from "../../features/access/make-token.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";

@@ -1,15 +1,15 @@
 // What is asked of the policy: about a plan with all its objects, or about the scope of a read.
 
-import { questionOf } from "../../approvals/question.ts";
+import { questionOf } from "../../approvals/policy/question.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied.ts";
 import { changeView, type Where } from "../../changes/view.ts";
-import { placesOf } from "../../commands/parts/places.ts";
-import type { AnyAction, SystemPlace } from "../../core/action.ts";
-import { releaseIn } from "../../core/helm.ts";
-import type { Target } from "../../core/params.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import type { AnyAction, SystemPlace } from "../../core/verbs/action.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { type Invocation, objectChanges, type Plan, procedureIn } from "../../core/plan.ts";
-import { type Asker, askerOf, type Place, type Question, type StepQuestion } from "../../core/policy.ts";
+import { type Invocation, objectChanges, type Plan, procedureIn } from "../../core/records/plan.ts";
+import { type Asker, askerOf, type Place, type Question, type StepQuestion } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";

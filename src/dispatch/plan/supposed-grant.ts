@@ -1,14 +1,14 @@
 // The plan of a grant that nobody has asked for yet: the same objects as the real one, as far as the policy looks at them.
-import type { Asked } from "../../approvals/question.ts";
-import { riskFactsOf } from "../../approvals/risks.ts";
-import { type GrantKinds, grantChanges } from "../../commands/access/parts/grant-objects.ts";
-import { credentialFor } from "../../commands/access/parts/grant-time.ts";
-import type { AccessConfig, PlannedAccess, RoleConfig } from "../../core/access.ts";
+import type { Asked } from "../../approvals/policy/question.ts";
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
+import { type GrantKinds, grantChanges } from "../../changes/grants/grant-objects.ts";
+import { credentialFor } from "../../changes/grants/grant-time.ts";
+import type { AccessConfig, PlannedAccess, RoleConfig } from "../../core/records/access.ts";
 import { asClusterName, asHumanId, type RequestId } from "../../core/ids.ts";
-import { isJsonObject } from "../../core/json.ts";
-import type { Kind } from "../../core/kube.ts";
-import { membershipChange } from "../../core/membership.ts";
-import type { Plan, PlannedChange, PreviewedChange } from "../../core/plan.ts";
+import { isJsonObject } from "../../core/json/json.ts";
+import type { Kind } from "../../core/kube/kube.ts";
+import { membershipChange } from "../../core/records/membership.ts";
+import type { Plan, PlannedChange, PreviewedChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
 /** Where no role of the catalogue is named, it is one that nothing is known of. */

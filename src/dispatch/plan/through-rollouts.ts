@@ -1,21 +1,21 @@
 // Makes any plan that changes a Deployment name and follow the Rollouts that run its pods, whichever verb made it.
-import { rolloutOf } from "../../commands/cluster/parts/rollout.ts";
-import { clusterOf, type Live } from "../../commands/parts/live.ts";
-import { goalOf } from "../../commands/rollouts/parts/plan.ts";
-import { isRollout } from "../../commands/rollouts/parts/read.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { goalOf } from "../../changes/drafts/argo-rollout.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import {
   checkWithoutRollouts,
   hasOwnPods,
   isDeployment,
   listReferringRollouts,
   refersTo,
-} from "../../commands/rollouts/parts/workload-ref.ts";
-import { numberAt } from "../../core/json.ts";
-import { fullName, type ObjectRef } from "../../core/kube.ts";
-import { type Draft, type Goal, objectChanges, type PlannedChange, type PreviewedChange } from "../../core/plan.ts";
+} from "../../kubernetes/live/workload-ref.ts";
+import { numberAt } from "../../core/json/json.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import { type Draft, type Goal, objectChanges, type PlannedChange, type PreviewedChange } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { RiskFact } from "../../core/risk.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 
 /** The same draft where no Rollout refers to a changed Deployment. */

@@ -1,8 +1,8 @@
 // Reads the objects that a command names and its plan does not change. The policy is asked about them too.
-import { readLive } from "../../commands/parts/live.ts";
-import type { AnyAction } from "../../core/action.ts";
-import { fullName, labelsOf, type ObjectRef } from "../../core/kube.ts";
-import { changedObjects, type Plan, type TypedObject } from "../../core/plan.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { fullName, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
+import { changedObjects, type Plan, type TypedObject } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { imagesIn } from "../../kubernetes/images-in.ts";

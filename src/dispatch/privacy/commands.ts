@@ -1,12 +1,12 @@
 // Commands that name a private request or incident, or are typed in the channel of one.
 
-import { readIncidentId } from "../../commands/incidents/parts/params.ts";
-import type { Asking } from "../../core/action.ts";
+import { readIncidentId } from "../../commands/incidents/params.ts";
+import type { Asking } from "../../core/verbs/action.ts";
 import { parseRequestId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { notice } from "../../incidents/words.ts";
+import { notice } from "../../features/incidents/model/words.ts";
 import type { Deps } from "../deps.ts";
 import type { Parsed } from "../parse/parse.ts";
 import { portsWithRequests } from "./read-ports.ts";

@@ -1,14 +1,14 @@
 // Every message about a request passes here before it is stored. Of a private one, only the id leaves the incident.
 
-import { diffAttachment } from "../../commands/render/request.ts";
+import { diffAttachment } from "../../changes/render/request.ts";
 import type { RequestId } from "../../core/ids.ts";
-import type { Incident } from "../../core/incident.ts";
-import type { Message } from "../../core/message.ts";
-import type { OutboxMessage } from "../../core/outbox.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import type { Message } from "../../core/messages/message.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import type { Request } from "../../core/request.ts";
-import { channelOf } from "../../incidents/step.ts";
-import { notice } from "../../incidents/words.ts";
+import type { Request } from "../../core/records/request.ts";
+import { channelOf } from "../../features/incidents/model/step.ts";
+import { notice } from "../../features/incidents/model/words.ts";
 import { cardKey, requestOfCard } from "../request/messages.ts";
 import { directKey, isParty } from "./of-request.ts";
 import { belongsTo, idOnly } from "./words.ts";

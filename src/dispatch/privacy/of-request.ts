@@ -1,8 +1,8 @@
 // Whether a request is private, and where its cards are.
-import type { Incident } from "../../core/incident.ts";
+import type { Incident } from "../../core/records/incident.ts";
 import type { IncidentReads } from "../../core/ports/incidents.ts";
-import type { Request } from "../../core/request.ts";
-import { channelOf } from "../../incidents/step.ts";
+import type { Request } from "../../core/records/request.ts";
+import { channelOf } from "../../features/incidents/model/step.ts";
 
 /** A request of no incident costs no read. */
 export async function privateIncidentOf(

@@ -1,5 +1,5 @@
 // The ports of a read, without the private requests that its readers must not see. No verb needs to know of privacy.
-import type { Message } from "../../core/message.ts";
+import type { Message } from "../../core/messages/message.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { Sight } from "./sight.ts";
 

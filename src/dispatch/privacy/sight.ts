@@ -1,10 +1,10 @@
 // What one answer may show of private incidents and their requests.
-import type { Asking } from "../../core/action.ts";
-import type { AuditRecord } from "../../core/audit.ts";
+import type { Asking } from "../../core/verbs/action.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { Deps } from "../deps.ts";
-import { mayKnow } from "../incident-record/find.ts";
+import { mayKnow } from "../../features/incidents/record/find.ts";
 import { isParty } from "./of-request.ts";
 
 type Reader = Pick<Asking, "person" | "channelId" | "isShared">;

@@ -1,9 +1,9 @@
 // All that people outside a private incident are told of it.
-import type { Incident } from "../../core/incident.ts";
-import type { Message } from "../../core/message.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import type { Message } from "../../core/messages/message.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
-import { notice } from "../../incidents/words.ts";
+import { notice } from "../../features/incidents/model/words.ts";
 
 export const belongsTo = (id: string, incident: string): string => `${id} belongs to the private incident ${incident}.`;
 

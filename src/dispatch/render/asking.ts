@@ -1,8 +1,8 @@
 // What people read when they are asked to countersign: who, what, why they, and until when.
-import type { Ringing } from "../../approvals/events.ts";
-import { listed } from "../../approvals/who-can.ts";
-import { bold, code, type Message, message, person, type Text, time } from "../../core/message.ts";
-import type { Request } from "../../core/request.ts";
+import type { Ringing } from "../../approvals/lifecycle/events.ts";
+import { listed } from "../../approvals/quorum/who-can.ts";
+import { bold, code, type Message, message, person, type Text, time } from "../../core/messages/message.ts";
+import type { Request } from "../../core/records/request.ts";
 import type { LinkTo } from "./digest.ts";
 
 /** In the card's thread: those who are rung are mentioned, the others named in plain words. */

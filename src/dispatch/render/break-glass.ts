@@ -1,11 +1,11 @@
 // What is said about break-glass: the form's body, the alarm, and the words about its review.
 
-import { reviewers } from "../../approvals/review.ts";
-import { planParts, requestFields, voteParts } from "../../commands/render/request.ts";
-import { untoldWords } from "../../commands/render/untold.ts";
-import type { Review } from "../../core/break-glass.ts";
-import { bold, code, type Message, message, type Part, person, time } from "../../core/message.ts";
-import { type Request, standingGlass } from "../../core/request.ts";
+import { reviewers } from "../../approvals/lifecycle/review.ts";
+import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
+import { untoldWords } from "../../changes/render/untold.ts";
+import type { Review } from "../../core/records/break-glass.ts";
+import { bold, code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
+import { type Request, standingGlass } from "../../core/records/request.ts";
 
 /** Everything that whoever types the confirmation must have read, from the record. */
 export function offerMessage(request: Request, missing: string): Message {

@@ -1,9 +1,9 @@
 // What a card and the vote form say of the request's incident.
 
-import type { Part } from "../../core/message.ts";
-import { procedureIn } from "../../core/plan.ts";
-import type { Request } from "../../core/request.ts";
-import { visible } from "../../core/visible.ts";
+import type { Part } from "../../core/messages/message.ts";
+import { procedureIn } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
 
 export function incidentParts(request: Request): readonly Part[] {
   const { powers } = request;

@@ -2,13 +2,13 @@
 
 import { changeView } from "../../changes/view.ts";
 import { moreInDiff, signOf, valueText } from "../../changes/words.ts";
-import { groupedParts } from "../../commands/render/grouped-changes.ts";
-import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../commands/render/request.ts";
-import { canaryTerms } from "../../core/canary.ts";
-import { sentence } from "../../core/command-text.ts";
-import { fullName } from "../../core/kube.ts";
-import type { Part } from "../../core/message.ts";
-import { objectChanges, type Plan, type PreviewedChange } from "../../core/plan.ts";
+import { groupedParts } from "../../changes/render/grouped-changes.ts";
+import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
+import { canaryTerms } from "../../core/records/canary.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Part } from "../../core/messages/message.ts";
+import { objectChanges, type Plan, type PreviewedChange } from "../../core/records/plan.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
 import { sidesOf } from "../../kubernetes/left-out.ts";
 

@@ -1,6 +1,6 @@
 // The living message of a request, from asking to its verified end.
 
-import { demandWords } from "../../approvals/may-vote.ts";
+import { demandWords } from "../../approvals/quorum/may-vote.ts";
 import {
   askerText,
   deadlineText,
@@ -16,10 +16,10 @@ import {
   stepParts,
   ticketSpan,
   voteParts,
-} from "../../commands/render/request.ts";
-import { askerName } from "../../core/agent.ts";
-import { sentence as commands } from "../../core/command-text.ts";
-import { fullName } from "../../core/kube.ts";
+} from "../../changes/render/request.ts";
+import { askerName } from "../../core/records/agent.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
   bold,
@@ -30,13 +30,13 @@ import {
   person,
   type Text,
   time,
-} from "../../core/message.ts";
-import { procedureIn } from "../../core/plan.ts";
+} from "../../core/messages/message.ts";
+import { procedureIn } from "../../core/records/plan.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { Standing } from "../../core/ports/requests.ts";
-import { isOver, type Request, standingVotes } from "../../core/request.ts";
-import { visible } from "../../core/visible.ts";
-import { stopButton } from "../canary/show.ts";
+import { isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
+import { stopButton } from "../../features/canary/show.ts";
 import { incidentParts } from "./card-incident.ts";
 import { cardPlanParts } from "./card-plan.ts";
 

@@ -1,7 +1,7 @@
 // What waits for one person, as the one direct message that tells it.
-import { askerName } from "../../core/agent.ts";
-import { bold, code, type Message, message, type Part, type Text, time } from "../../core/message.ts";
-import type { Request } from "../../core/request.ts";
+import { askerName } from "../../core/records/agent.ts";
+import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
+import type { Request } from "../../core/records/request.ts";
 
 /** The address of a message in Slack, or null before it is posted. */
 export type LinkTo = (place: { readonly channelId: string; readonly ts: string | null }) => string | null;

@@ -1,10 +1,10 @@
 // What a grant's holder is told: that it is active, that it ends soon, that it has ended.
 
-import { doneButton, fetchButton, isToFetch } from "../../commands/render/grant.ts";
-import type { Grant } from "../../core/access.ts";
-import { sentence } from "../../core/command-text.ts";
-import { type Button, code, type Message, message, type Span, time } from "../../core/message.ts";
-import { durationText } from "../../core/params.ts";
+import { doneButton, fetchButton, isToFetch } from "../../changes/render/grant.ts";
+import type { Grant } from "../../core/records/access.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { type Button, code, type Message, message, type Span, time } from "../../core/messages/message.ts";
+import { durationText } from "../../core/verbs/params.ts";
 
 /** How much more the button asks for; whoever needs another length types it. */
 const extendBy = "30m";

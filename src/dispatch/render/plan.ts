@@ -1,10 +1,10 @@
 // A plan shown without asking anybody: a dry run.
 
-import { rulesWords } from "../../approvals/explain.ts";
-import { diffAttachment, planParts, saidText } from "../../commands/render/request.ts";
-import { type Message, message, type Part } from "../../core/message.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Decision, Freeze } from "../../core/policy.ts";
+import { rulesWords } from "../../approvals/policy/explain.ts";
+import { diffAttachment, planParts, saidText } from "../../changes/render/request.ts";
+import { type Message, message, type Part } from "../../core/messages/message.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import type { Decision, Freeze } from "../../core/policy/policy.ts";
 
 export interface WouldBe {
   /** The approvals that are needed, in words. */

@@ -1,23 +1,23 @@
 // Asking: a plan and its decision become a stored request with a card.
 
-import { openRequest } from "../../approvals/open-request.ts";
-import type { Asking } from "../../core/action.ts";
-import type { Proposing } from "../../core/agent.ts";
+import { openRequest } from "../../approvals/lifecycle/open-request.ts";
+import type { Asking } from "../../core/verbs/action.ts";
+import type { Proposing } from "../../core/records/agent.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { newNonce, newRequestId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
-import type { Plan } from "../../core/plan.ts";
-import type { Decision, Question } from "../../core/policy.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import type { Decision, Question } from "../../core/policy/policy.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request, Thread, Under } from "../../core/request.ts";
-import { markedAsInDrill } from "../../incidents/drill.ts";
-import { followRequest } from "../access/follow-request.ts";
+import type { Request, Thread, Under } from "../../core/records/request.ts";
+import { markedAsInDrill } from "../../features/incidents/model/drill.ts";
+import { followRequest } from "../../features/access/follow-request.ts";
 import { votersFor } from "../decide/standings.ts";
-import { notAsStep, whyTaken } from "../deployments/requests.ts";
+import { notAsStep, whyTaken } from "./deployments.ts";
 import type { Deps } from "../deps.ts";
-import { endsWithOf } from "../incident-record/bound.ts";
-import { postTo } from "../incident-record/store-step.ts";
+import { endsWithOf } from "../../features/incidents/record/bound.ts";
+import { postTo } from "../../features/incidents/record/store-step.ts";
 import { isFirst } from "../once.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { inRoomOf, privateIncidentOf } from "../privacy/of-request.ts";

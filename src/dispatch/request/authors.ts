@@ -1,10 +1,10 @@
 // Who wrote the manifest that came along, or triggered the deployment.
 
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
-import type { Plan } from "../../core/plan.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { whoTriggered } from "../deployments/requests.ts";
+import { whoTriggered } from "./deployments.ts";
 import type { Deps } from "../deps.ts";
 
 /** Everybody but the requester; who is not known, or no member, could not be kept from countersigning. */

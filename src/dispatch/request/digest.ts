@@ -1,10 +1,10 @@
 // One direct message a person that says what waits for them, in place of ten pings: it lives, and goes quiet when nothing waits.
 
-import { waitingFor } from "../../approvals/eligible.ts";
+import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Digested, Job, Tx } from "../../core/ports/store.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";

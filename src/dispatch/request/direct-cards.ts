@@ -3,10 +3,10 @@
 import type { PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { notice } from "../../incidents/words.ts";
+import type { Request } from "../../core/records/request.ts";
+import { notice } from "../../features/incidents/model/words.ts";
 import type { Deps } from "../deps.ts";
-import { postTo } from "../incident-record/store-step.ts";
+import { postTo } from "../../features/incidents/record/store-step.ts";
 import { cardOf } from "./messages.ts";
 import { haltOver } from "./on-hold.ts";
 

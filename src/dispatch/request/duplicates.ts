@@ -1,13 +1,13 @@
 // Finds the open request that a new one would duplicate. The new one is then not stored, and its requester is pointed to the first.
 
-import { reachesPlan } from "../../approvals/break-glass.ts";
-import { covers } from "../../approvals/steps.ts";
-import { releaseIn } from "../../core/helm.ts";
-import { fullName } from "../../core/kube.ts";
-import { changedObjects } from "../../core/plan.ts";
-import type { Policy, Question } from "../../core/policy.ts";
+import { reachesPlan } from "../../approvals/policy/break-glass.ts";
+import { covers } from "../../approvals/policy/steps.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { changedObjects } from "../../core/records/plan.ts";
+import type { Policy, Question } from "../../core/policy/policy.ts";
 import type { RequestReads, Tx } from "../../core/ports/store.ts";
-import type { Request, RequestState } from "../../core/request.ts";
+import type { Request, RequestState } from "../../core/records/request.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { waiting } from "./asked-before.ts";
 import { isRepeatable, isSameChange } from "./same-change.ts";

@@ -1,17 +1,17 @@
 // App Home: what waits for this person, what they asked for, what they may for a while, and what is temporary.
 
-import { decidePolicy } from "../../approvals/policy.ts";
-import { unreadable } from "../../approvals/unreadable.ts";
-import { grantParts } from "../../commands/render/grant.ts";
-import { lookingParts, stateIcons, stateOf } from "../../commands/render/request.ts";
-import { sentence } from "../../core/command-text.ts";
-import { code, type Icon, type Message, message, type Part, type Text, time } from "../../core/message.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { grantParts } from "../../changes/render/grant.ts";
+import { lookingParts, stateIcons, stateOf } from "../../changes/render/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { code, type Icon, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf } from "../../core/policy.ts";
-import type { Request } from "../../core/request.ts";
+import { askerOf } from "../../core/policy/policy.ts";
+import type { Request } from "../../core/records/request.ts";
 import { waitingOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
-import { incidentHomeParts } from "../incident-record/home.ts";
+import { incidentHomeParts } from "../../features/incidents/record/home.ts";
 import { directKey } from "../privacy/of-request.ts";
 import { Sight } from "../privacy/sight.ts";
 import { idOnly } from "../privacy/words.ts";

@@ -1,6 +1,6 @@
 // "I'm looking" and "Not me", pressed on a card: said to everybody by the card, and to the presser at once.
 import type { RequestId } from "../../core/ids.ts";
-import { code, message } from "../../core/message.ts";
+import { code, message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Origin, Reply } from "../../core/ports/surface.ts";

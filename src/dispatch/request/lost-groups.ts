@@ -1,6 +1,6 @@
 // Requests that wait for a group which the policy has no more are ended with that reason: nobody could approve them.
-import { lostGroups } from "../../approvals/lost-groups.ts";
-import type { Digest } from "../../core/digest.ts";
+import { lostGroups } from "../../approvals/lifecycle/lost-groups.ts";
+import type { Digest } from "../../core/json/digest.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "./transition.ts";
 

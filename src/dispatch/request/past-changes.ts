@@ -2,7 +2,7 @@
 
 import { parseRequestId } from "../../core/ids.ts";
 import type { PastChanges } from "../../core/ports/past-changes.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 
 const states = ["verifying", "done", "failed", "unconfirmed", "superseded"] as const;

@@ -1,8 +1,8 @@
 // The card again, with who can countersign or how far it is: only for showing, so never in the way of the record.
 
 import type { Progress } from "../../core/ports/clusters.ts";
-import type { Request } from "../../core/request.ts";
-import { isCovered } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isCovered } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardStanding } from "./card-standing.ts";
 import { type CardDeps, cardOf } from "./messages.ts";

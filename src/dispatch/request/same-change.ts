@@ -1,13 +1,13 @@
 // Compares plans by what they would do, however they were typed and whoever asked.
 
 import { holdsSecrets } from "../../changes/object-content.ts";
-import { canonicalJson } from "../../core/digest.ts";
-import { releaseIn } from "../../core/helm.ts";
-import { type Json, mapAt } from "../../core/json.ts";
-import { fullName, type KubeObject } from "../../core/kube.ts";
-import { objectChanges, type PlannedChange, type PreviewedChange, procedureIn } from "../../core/plan.ts";
-import type { Request } from "../../core/request.ts";
-import { statementIn } from "../../core/statement.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { type Json, mapAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { objectChanges, type PlannedChange, type PreviewedChange, procedureIn } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { statementIn } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 
 /** Whether both would make the same change, with the same terms. */

@@ -1,23 +1,23 @@
 // One step in a request's life, stored with everything that follows from it in one durable transaction.
 
-import type { Effect, LifeContext, LifeEvent } from "../../approvals/events.ts";
-import { type Stepped, step } from "../../approvals/life.ts";
-import { prunedRefusal } from "../../commands/parts/find-request.ts";
-import type { AuditRecord } from "../../core/audit.ts";
+import type { Effect, LifeContext, LifeEvent } from "../../approvals/lifecycle/events.ts";
+import { type Stepped, step } from "../../approvals/lifecycle/life.ts";
+import { prunedRefusal } from "../../core/verbs/find-request.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
-import { isOver } from "../../core/request.ts";
-import { followRequest } from "../access/follow-request.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isOver } from "../../core/records/request.ts";
+import { followRequest } from "../../features/access/follow-request.ts";
 import { append } from "../append.ts";
 import { type Looked, lookAt, votersOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
-import { bindToIncident } from "../incident-record/bound.ts";
-import { followInIncident } from "../incident-record/of-requests.ts";
+import { bindToIncident } from "../../features/incidents/record/bound.ts";
+import { followInIncident } from "../../features/incidents/record/of-requests.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
-import { wakeJob } from "../procedures/store-run.ts";
-import { followStatement } from "../statements/issue.ts";
+import { wakeJob } from "../../features/runbooks/store-run.ts";
+import { followStatement } from "../../features/approval-service/issue.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { followTimed } from "../timed/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";

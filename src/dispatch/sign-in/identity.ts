@@ -1,6 +1,6 @@
 // The port behind `login`, `logout`, `unlink` and `whoami`.
-import { sentence } from "../../core/command-text.ts";
-import { message } from "../../core/message.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { message } from "../../core/messages/message.ts";
 import type { Person, SlackAccount } from "../../core/person.ts";
 import type { EndedLink, Identity } from "../../core/ports/identity.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

@@ -1,5 +1,5 @@
 // A direct message to the person whose link changed, or was used.
-import type { Message } from "../../core/message.ts";
+import type { Message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { LinkDeps } from "./deps.ts";
 

@@ -1,6 +1,6 @@
 // Refused steps of a sign-in: each an event, but no flood of them fills the record.
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { requestOfPurpose, type SignIn } from "../../core/sign-in.ts";
+import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { step } from "../../identity/session.ts";
 import { append } from "../append.ts";
 import { personRate } from "../rate.ts";

@@ -1,9 +1,9 @@
 // The end of a sign-in that is for one deed: used up and recorded before the deed, so that it is done once or not at all.
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { requestOfPurpose, type SignIn } from "../../core/sign-in.ts";
+import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { doneWords } from "../../identity/anew.ts";
 import { append } from "../append.ts";
 import { plainEvent } from "../record.ts";

@@ -1,12 +1,12 @@
 // The purpose "vote": one approval, by the linked subject of the voter, freshly signed in, of exactly what was shown.
-import { shows } from "../../approvals/assured.ts";
-import { shortDigest } from "../../core/digest.ts";
-import { message } from "../../core/message.ts";
+import { shows } from "../../approvals/quorum/assured.ts";
+import { shortDigest } from "../../core/json/digest.ts";
+import { message } from "../../core/messages/message.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request, StepUpProof } from "../../core/request.ts";
-import type { SignIn, VotePurpose } from "../../core/sign-in.ts";
-import { visible } from "../../core/visible.ts";
+import type { Request, StepUpProof } from "../../core/records/request.ts";
+import type { SignIn, VotePurpose } from "../../core/records/sign-in.ts";
+import { visible } from "../../core/text/visible.ts";
 import { anewWords } from "../../identity/anew.ts";
 import { checkSubject } from "../../identity/session.ts";
 import type { SignInDeps } from "./deps.ts";

@@ -1,10 +1,10 @@
 // Finds the Argo CD sync that a plan starts, and queues the job that stops it when its request ends without it.
 import type { RequestId } from "../../core/ids.ts";
-import { textAt } from "../../core/json.ts";
-import type { ObjectRef } from "../../core/kube.ts";
-import type { Plan } from "../../core/plan.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isOver, type Request } from "../../core/request.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
 import { argoSync } from "../../kubernetes/judges/gitops.ts";
 
 export interface StartedSync {

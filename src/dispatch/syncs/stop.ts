@@ -1,14 +1,14 @@
 // Stops the Argo CD sync of a request that has ended. Left alone, it would deploy later, when nobody expects it.
 // Like the undo of a timed change, it asks no policy, and neither a halt nor a freeze holds it back.
 
-import { mergePatch } from "../../commands/parts/change.ts";
-import { clusterOf } from "../../commands/parts/live.ts";
-import { type JsonObject, textAt } from "../../core/json.ts";
-import { type Call, fieldManager, type ObjectRef, pathOf } from "../../core/kube.ts";
+import { mergePatch } from "../../changes/drafts/change.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { type Call, fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
 import { requesterOf, whyAnother } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";

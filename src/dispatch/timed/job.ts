@@ -1,10 +1,10 @@
 // The job of a timed change. It comes again until the change is undone, and finds out from the store what is left to do.
 
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { steerCanary } from "../canary/course.ts";
-import { isAwaited } from "../canary/follow.ts";
+import { steerCanary } from "../../features/canary/course.ts";
+import { isAwaited } from "../../features/canary/follow.ts";
 import type { Deps } from "../deps.ts";
-import { followDrill, steerDrill } from "../drills/course.ts";
+import { followDrill, steerDrill } from "../../features/incidents/drills/course.ts";
 import { endEarly } from "./record.ts";
 import { undoTimed, watchTimed } from "./undo.ts";
 

@@ -1,17 +1,17 @@
 // The record of a timed change. It is stored with the claim of its request, so no change is sent without an end.
 
-import type { TemporaryThing } from "../../core/access.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { fullName, type ObjectRef } from "../../core/kube.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { objectChanges } from "../../core/plan.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { isOver, type Request, type StepRecord } from "../../core/request.ts";
-import { roleOf } from "../../core/role.ts";
-import type { TimedChange, TimedReads } from "../../core/timed.ts";
-import { showCanary } from "../canary/show.ts";
+import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
+import { roleOf } from "../../core/kube/role.ts";
+import type { TimedChange, TimedReads } from "../../core/records/timed.ts";
+import { showCanary } from "../../features/canary/show.ts";
 import type { Deps } from "../deps.ts";
 
 /** A job that is put while it runs is lost. That delays it by one look, since it comes again until the record is gone. */

@@ -1,15 +1,15 @@
 // What becomes of an undo is stored together with its audit record and its messages.
 
-import { fullName } from "../../core/kube.ts";
-import type { Message } from "../../core/message.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import type { TimedChange, TimedOutcome } from "../../core/timed.ts";
-import { notice } from "../../incidents/words.ts";
+import type { TimedChange, TimedOutcome } from "../../core/records/timed.ts";
+import { notice } from "../../features/incidents/model/words.ts";
 import { splitText } from "../../kubernetes/routes.ts";
 import { append } from "../append.ts";
-import { showCanary } from "../canary/show.ts";
+import { showCanary } from "../../features/canary/show.ts";
 import type { Deps } from "../deps.ts";
-import { postTo, storeStep } from "../incident-record/store-step.ts";
+import { postTo, storeStep } from "../../features/incidents/record/store-step.ts";
 import { plainEvent } from "../record.ts";
 
 const remindEveryMs = 15 * 60_000;

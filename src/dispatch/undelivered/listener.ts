@@ -1,9 +1,9 @@
 // Handles the messages and files that Slack refuses for good, so that none is lost in silence.
-import type { OutboxListener, OutboxRow } from "../../core/outbox.ts";
+import type { OutboxListener, OutboxRow } from "../../core/records/outbox.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { Deps } from "../deps.ts";
-import { leaveClosedRoom } from "../incidents/closed-room.ts";
+import { leaveClosedRoom } from "../../features/incidents/closed-room.ts";
 import { replaceFile } from "./file.ts";
 import { forward } from "./forward.ts";
 import { notifyAdmins } from "./notify-admins.ts";

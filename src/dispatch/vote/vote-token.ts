@@ -1,6 +1,6 @@
 // The token in a vote's form: it proves that the server rendered this form, for this person, version, digest and choice.
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Request } from "../../core/request.ts";
+import type { Request } from "../../core/records/request.ts";
 
 export interface TokenSubject {
   readonly request: Request;

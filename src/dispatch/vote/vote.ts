@@ -1,9 +1,9 @@
 // Votes: the form rendered from the record, and its submission, which is the vote.
 
-import { demandWords, mayVote } from "../../approvals/may-vote.ts";
-import { examplesOf } from "../../approvals/reason.ts";
-import { stepUpFor } from "../../approvals/step-up.ts";
-import { unreadable } from "../../approvals/unreadable.ts";
+import { demandWords, mayVote } from "../../approvals/quorum/may-vote.ts";
+import { examplesOf } from "../../approvals/policy/reason.ts";
+import { stepUpFor } from "../../approvals/quorum/step-up.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import {
   diffAttachment,
   planParts,
@@ -11,15 +11,15 @@ import {
   sentence,
   stateOf,
   voteParts,
-} from "../../commands/render/request.ts";
-import { sentence as commands } from "../../core/command-text.ts";
+} from "../../changes/render/request.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
-import { bold, code, type Message, message, type Part, person } from "../../core/message.ts";
+import { bold, code, type Message, message, type Part, person } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
-import type { StepUp } from "../../core/policy.ts";
+import type { StepUp } from "../../core/policy/policy.ts";
 import type { CardOrigin, Origin, Reply, VoteForm, VoteInput } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request, StepUpProof } from "../../core/request.ts";
+import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { append } from "../append.ts";
 import { lookAt } from "../decide/standings.ts";
 import type { Deps, StepUpAsked } from "../deps.ts";

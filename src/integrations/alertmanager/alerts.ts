@@ -1,6 +1,6 @@
 // `alerts`: what is firing, the worst and newest first, in the few lines that a phone shows.
-import { formatServer } from "../../core/cluster-scope.ts";
-import { optionalAsTyped } from "../../core/params.ts";
+import { formatServer } from "../../core/config/cluster-scope.ts";
+import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isElsewhere, isNarrowed } from "./clusters.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";

@@ -1,10 +1,10 @@
 // The routine check of silences: those that last long, repeat another, or pile up.
 
-import type { Check, Checking, Verdict } from "../../core/check.ts";
-import { clusterIn } from "../../core/params.ts";
+import type { Check, Checking, Verdict } from "../../core/verbs/check.ts";
+import { clusterIn } from "../../core/verbs/params.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { waitingFor } from "../../core/waiting.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
 import { placesOfInstance } from "../system/choose.ts";
 import { silencesElsewhere } from "./clusters.ts";
 import { matchersText, type Silence } from "./silence-data.ts";

@@ -5,7 +5,7 @@ import {
   clusterOfLabels,
   defaultLabel,
   valuesPattern,
-} from "../../core/cluster-scope.ts";
+} from "../../core/config/cluster-scope.ts";
 import type { Matcher } from "./matchers.ts";
 import type { Alert } from "./system.ts";
 

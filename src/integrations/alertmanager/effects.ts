@@ -1,7 +1,7 @@
 // What approved requests may change in Alertmanager: a silence is made, or ended.
-import { textAt } from "../../core/json.ts";
-import { readDuration } from "../../core/params.ts";
-import type { EffectChange } from "../../core/plan.ts";
+import { textAt } from "../../core/json/json.ts";
+import { readDuration } from "../../core/verbs/params.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect, EffectKey, EffectsOf, Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { readMatchers } from "./matchers.ts";

@@ -1,11 +1,11 @@
 // Alerts as a short list: those of one name stand together, and those that nobody is notified of are only counted.
 
-import { alertTitle, type FiredAlert, firedAlert } from "../../core/alert.ts";
-import { type ClusterScope, clusterOfLabels, defaultLabel, formatUnknownCluster } from "../../core/cluster-scope.ts";
-import { escapedText } from "../../core/command-text.ts";
-import type { Button } from "../../core/message.ts";
-import { bold, code, type Icon, type Message, message, type Piece, type Span, time } from "../../core/message.ts";
-import { oneLine } from "../../core/one-line.ts";
+import { alertTitle, type FiredAlert, firedAlert } from "../../core/records/alert.ts";
+import { type ClusterScope, clusterOfLabels, defaultLabel, formatUnknownCluster } from "../../core/config/cluster-scope.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { Button } from "../../core/messages/message.ts";
+import { bold, code, type Icon, type Message, message, type Piece, type Span, time } from "../../core/messages/message.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import type { Alert } from "./system.ts";
 
 /** Of one name, so that one noisy rule does not hide the others. */

@@ -1,7 +1,7 @@
 // The alerts about a place, with the object that each names by the labels of the usual rules.
 
-import { firedAlert } from "../../core/alert.ts";
-import { type ClusterScope, defaultLabel } from "../../core/cluster-scope.ts";
+import { firedAlert } from "../../core/records/alert.ts";
+import { type ClusterScope, defaultLabel } from "../../core/config/cluster-scope.ts";
 import type { Signal, Signals } from "../../core/ports/signals.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Alert, Alertmanager } from "./system.ts";

@@ -1,8 +1,8 @@
 // `silence`: nobody is notified of some alerts for a time.
 
-import { askerName } from "../../core/agent.ts";
-import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/cluster-scope.ts";
-import { asTyped, durationText, durationWord, readDuration, said, withExample, wordOf } from "../../core/params.ts";
+import { askerName } from "../../core/records/agent.ts";
+import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
+import { asTyped, durationText, durationWord, readDuration, said, withExample, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { narrowed } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";

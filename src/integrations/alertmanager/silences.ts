@@ -1,5 +1,5 @@
 // `silences`: which alerts nobody is notified of, who wanted it so, why, and until when.
-import { bold, code, message, type Piece, time } from "../../core/message.ts";
+import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";
 

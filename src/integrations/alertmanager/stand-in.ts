@@ -1,6 +1,6 @@
 // An Alertmanager with a few made-up alerts of the sample shop. It judges matchers and keeps silences as the real one does.
 import { createHash, randomUUID } from "node:crypto";
-import { type Json, listAt, mapAt, textAt } from "../../core/json.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
 const minuteMs = 60_000;

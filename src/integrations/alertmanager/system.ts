@@ -1,9 +1,9 @@
 // Alertmanager as the bot knows it. Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
-import { type ClusterView, emptyView } from "../../core/cluster-scope.ts";
-import { type Json, listAt, mapAt, textAt } from "../../core/json.ts";
+import { type ClusterView, emptyView } from "../../core/config/cluster-scope.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";

@@ -1,6 +1,6 @@
 // `unsilence`: ends a silence before its time, whoever made it.
 
-import { durationWord, word } from "../../core/params.ts";
+import { durationWord, word } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { unnarrowed } from "./clusters.ts";
 import { endSilence } from "./effects.ts";

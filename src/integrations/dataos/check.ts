@@ -1,7 +1,7 @@
 // What is wrong with a manifest, each error with its path. Source: dataos.info, resources/manifest_attributes and each type's page.
-import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
-import { nearest } from "../../core/nearest.ts";
-import { oneLine } from "../../core/one-line.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { isCron, isZoneName, scalingCronsOf, scheduleOf } from "./cron.ts";
 import { isName, nameRule, types } from "./ref.ts";
 import { leavesOf, maskedPaths } from "./resource.ts";

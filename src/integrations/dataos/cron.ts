@@ -1,9 +1,9 @@
 // The crons of workflows and clusters, and their next times.
-import { at, type Json, listAt, textAt } from "../../core/json.ts";
-import { flagOf } from "../../core/params.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { flagOf } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { isZone, momentText } from "../../core/zone.ts";
-import { nextTime } from "../../schedules/times.ts";
+import { isZone, momentText } from "../../core/time/zone.ts";
+import { nextTime } from "../../core/cron/times.ts";
 
 export const schedulePath = ["workflow", "schedule"] as const;
 export const scalingPath = ["cluster", "maintenance", "scalingCrons"] as const;

@@ -1,6 +1,6 @@
 // What was sent, watched to its end. Whatever is not seen in time is reported as it was last seen.
-import { digestOf, shortDigest } from "../../core/digest.ts";
-import type { JsonObject } from "../../core/json.ts";
+import { digestOf, shortDigest } from "../../core/json/digest.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";

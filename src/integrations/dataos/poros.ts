@@ -1,5 +1,5 @@
 // The calls of Poros, which keeps the resources of DataOS. docs/integrations/dataos.md says which are documented and which are inferred.
-import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";

@@ -1,5 +1,5 @@
 // Whose rights a resource gets. DataOS sees only the bot's API key, so the bot says in the manifest who owns it and whom it runs as.
-import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { leavesOf, withValue } from "./resource.ts";
 

@@ -1,8 +1,8 @@
 // Use cases of DataOS, by its grant resources. Source: dataos.info, docs/resources/grant and docs/resources/manifest_attributes; the
 // paths are those of the Poros and Heimdall REST interfaces as its documentation and Python SDK show them (docs/use/temporary-access.md).
 import { createHash } from "node:crypto";
-import { type UseCase, useCaseIdIn, useCaseName } from "../../core/access-targets.ts";
-import { at, type Json, listAt, textAt } from "../../core/json.ts";
+import { type UseCase, useCaseIdIn, useCaseName } from "../../core/config/access-targets.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

@@ -1,5 +1,5 @@
 // Evaluates the queries that the bot writes, on documents whose index maps names as keyword, as text, or as both.
-import { type Json, listAt, mapAt, numberAt, textAt } from "../../core/json.ts";
+import { type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 
 /** `dynamic` is text with a `.keyword` beside it, as in an index without a template. */
 export type Mapping = "keyword" | "dynamic" | "text";

@@ -1,5 +1,5 @@
 // What is sought, as a query object. Source: elastic.co/docs/reference/query-languages/querydsl; OpenSearch has the same.
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
 import { levelWords } from "../system/log-search.ts";

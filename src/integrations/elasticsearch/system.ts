@@ -1,8 +1,8 @@
 // Elasticsearch and OpenSearch as the bot knows them. Source: elastic.co/docs/api/doc/elasticsearch, “Run a search”; docs.opensearch.org.
-import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { candidates, type Fields, fields } from "../system/log-fields.ts";

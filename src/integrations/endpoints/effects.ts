@@ -1,9 +1,9 @@
 // An approved call: sent once, and its answer is all that is ever known of it.
-import { type JsonObject, textAt } from "../../core/json.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { type EffectKey, type EffectsOf, httpCall, type Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { maskText } from "../../core/secrets.ts";
-import { visible } from "../../core/visible.ts";
+import { maskText } from "../../core/secrets/secrets.ts";
+import { visible } from "../../core/text/visible.ts";
 import { redirected } from "../https/get.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import { belowUrl, readMethod, readPath } from "./read-call.ts";

@@ -1,7 +1,7 @@
 // The method, path and body of a call. No path that is taken leads out of the configured URL.
 
-import type { Json } from "../../core/json.ts";
-import { jsonLimits, readJson } from "../../core/read-json.ts";
+import type { Json } from "../../core/json/json.ts";
+import { jsonLimits, readJson } from "../../core/json/read-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;

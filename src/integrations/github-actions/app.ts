@@ -1,6 +1,6 @@
 // A GitHub App's secrets: its key buys installation tokens, and its webhook is signed. Source: docs.github.com/apps.
 import { createHmac, createPrivateKey, type KeyObject, sign, timingSafeEqual } from "node:crypto";
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 

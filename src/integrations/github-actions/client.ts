@@ -1,5 +1,5 @@
 // Calls on one of the configured repositories.
-import { type Json, listAt } from "../../core/json.ts";
+import { type Json, listAt } from "../../core/json/json.ts";
 import type { Gate } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonAnswer, JsonApi, JsonAsk } from "../https/json.ts";

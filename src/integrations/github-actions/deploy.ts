@@ -1,6 +1,6 @@
 // `workflow deploy`: requests approval for a deployment that waits in GitHub.
-import { word } from "../../core/params.ts";
-import { effectChanges } from "../../core/plan.ts";
+import { word } from "../../core/verbs/params.ts";
+import { effectChanges } from "../../core/records/plan.ts";
 import { deploymentName } from "../../core/ports/pipelines.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { isSameName } from "./client.ts";

@@ -1,8 +1,8 @@
 // The inputs that a workflow's file declares, and people's values for them. Source: GitHub's workflow syntax, on.workflow_dispatch.
-import { at, type Json, listAt, mapAt, textAt } from "../../core/json.ts";
+import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { FormField } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { redact } from "../../core/secrets.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { line } from "./words.ts";
 
 export interface Input {

@@ -1,5 +1,5 @@
 // Secrets in a job's log. GitHub masks only those that it knows, and prints each step's environment and commands.
-import { redact } from "../../core/secrets.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 
 const word = "(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|secret)[_-]?key)";
 

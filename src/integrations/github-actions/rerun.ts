@@ -1,5 +1,5 @@
 // `workflow rerun`: one more attempt of a run that has ended.
-import { onOff } from "../../core/params.ts";
+import { onOff } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { onRun } from "./on-run.ts";
 import { findRun, startKey } from "./runs.ts";

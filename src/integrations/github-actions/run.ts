@@ -1,6 +1,6 @@
 // `workflow run`: starts a workflow on the commit that approvers saw.
-import { textAt } from "../../core/json.ts";
-import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/params.ts";
+import { textAt } from "../../core/json/json.ts";
+import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { inputPrefix } from "./dispatch.ts";

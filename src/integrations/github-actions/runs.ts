@@ -1,5 +1,5 @@
 // Runs, jobs and refs, as they are read from GitHub.
-import { type Json, listAt, numberAt, textAt } from "../../core/json.ts";
+import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { line } from "./words.ts";

@@ -1,8 +1,8 @@
 // `workflow show`: a run's jobs, and the end of the log of each step that failed.
-import { bold, code, message, type Piece } from "../../core/message.ts";
+import { bold, code, message, type Piece } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { visibleLines } from "../../core/visible.ts";
-import { withoutColours } from "../../core/without-colours.ts";
+import { visibleLines } from "../../core/text/visible.ts";
+import { withoutColours } from "../../core/text/without-colours.ts";
 import type { Repository } from "./client.ts";
 import { withoutLogSecrets } from "./log-secrets.ts";
 import { findRun, hasFailed, type RunJob, readJobs } from "./runs.ts";

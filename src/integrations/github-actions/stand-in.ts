@@ -1,5 +1,5 @@
 // GitHub's REST API for one repository, as docs.github.com/rest describes it, for the demo and the tests.
-import { at, type Json, mapAt, textAt } from "../../core/json.ts";
+import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import {
   jobsJson,

@@ -1,5 +1,5 @@
 // Which deployments of a run wait for a protected environment, and who triggered them.
-import { type Json, listAt, numberAt, textAt } from "../../core/json.ts";
+import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { WaitingDeployment } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type GitHub, isSameName, type Repository } from "./client.ts";

@@ -1,9 +1,9 @@
 // The parameters that the verbs share, and text from GitHub as people are shown it.
-import { oneLine } from "../../core/one-line.ts";
-import { flag, wordOf } from "../../core/params.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { flag, wordOf } from "../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { redact } from "../../core/secrets.ts";
-import { visible } from "../../core/visible.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { visible } from "../../core/text/visible.ts";
 
 /** Without backticks, so that a commit's subject can't pass for a command of ours. */
 export const line = (text: string): string =>

@@ -1,5 +1,5 @@
 // GitHub's issues as a tracker. Source: docs.github.com/rest/issues/issues.
-import { at, type Json, numberAt, textAt } from "../../core/json.ts";
+import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
 import type { Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";

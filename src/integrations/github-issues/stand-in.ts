@@ -1,5 +1,5 @@
 // The issues of one repository, for a token without push access: GitHub silently drops its labels.
-import { type Json, textAt } from "../../core/json.ts";
+import { type Json, textAt } from "../../core/json/json.ts";
 import {
   failedWith,
   type KeptTicket,

@@ -1,5 +1,5 @@
 // Teams of a GitHub organization. Source: docs.github.com/rest/teams/members, /rest/teams/teams, /rest/orgs/members, /rest/users/users.
-import { at, textAt } from "../../core/json.ts";
+import { at, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

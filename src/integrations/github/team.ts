@@ -1,5 +1,5 @@
 // One team of a GitHub organization: who is in it, and by which way.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { Membership, MembershipOutcome } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";

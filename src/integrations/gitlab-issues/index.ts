@@ -1,5 +1,5 @@
 // GitLab's issues as a tracker. Source: docs.gitlab.com/api/issues.
-import { at, type Json, numberAt, textAt } from "../../core/json.ts";
+import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
 import type { Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";

@@ -1,5 +1,5 @@
 // The issues of one GitLab project. It obeys the quick action /close in a description.
-import { type Json, textAt } from "../../core/json.ts";
+import { type Json, textAt } from "../../core/json/json.ts";
 import {
   failedWith,
   type KeptTicket,

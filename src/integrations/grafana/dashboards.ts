@@ -1,7 +1,7 @@
 // `dashboards`: links to the dashboards of a workload or a namespace, filled in, or to those with some words in their titles.
 
-import { type Message, message, type Piece } from "../../core/message.ts";
-import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/params.ts";
+import { type Message, message, type Piece } from "../../core/messages/message.ts";
+import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { withClusterNote } from "../system/cluster-note.ts";

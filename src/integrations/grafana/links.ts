@@ -1,5 +1,5 @@
 // Links to dashboards with the place and the time filled in.
-import type { ClusterView } from "../../core/cluster-scope.ts";
+import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 
 export interface Dashboard {

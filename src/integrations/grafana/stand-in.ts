@@ -1,6 +1,6 @@
 // A Grafana with the dashboards of kubernetes-mixin and a few of the sample shop. It keeps annotations.
-import type { Json } from "../../core/json.ts";
-import { isJsonObject, listAt } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
+import { isJsonObject, listAt } from "../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
 interface Shown {

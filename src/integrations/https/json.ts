@@ -1,8 +1,8 @@
 // JSON calls of one outside system, with its address and credential; what goes wrong is a refusal that names the system.
 
-import { isJsonObject, type Json } from "../../core/json.ts";
-import { type JsonProblem, jsonLimits } from "../../core/read-json.ts";
-import { readLargeJson } from "../../core/read-large-json.ts";
+import { isJsonObject, type Json } from "../../core/json/json.ts";
+import { type JsonProblem, jsonLimits } from "../../core/json/read-json.ts";
+import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { type Calling, call, tooLarge } from "./get.ts";
 import { ownWords } from "./own-words.ts";

@@ -1,6 +1,6 @@
 // What a server itself says of a “no”, as one line for people.
-import { isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json.ts";
-import { redact } from "../../core/secrets.ts";
+import { isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 
 /** Longer than any parser's message, shorter than a page. */
 const longest = 300;

@@ -1,5 +1,5 @@
 // By what a person is found in another system: a claim of their sign-in, or why there is none.
-import { claimOf } from "../../core/link-claim.ts";
+import { claimOf } from "../../core/kube/link-claim.ts";
 import type { Person } from "../../core/person.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 

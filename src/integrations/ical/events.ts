@@ -1,6 +1,6 @@
 // A calendar's text → its events within a time, repetitions counted out (RFC 5545).
 import ICAL from "ical.js";
-import { isZone, momentIn } from "../../core/zone.ts";
+import { isZone, momentIn } from "../../core/time/zone.ts";
 
 /** One occurrence of an event. */
 export interface Occurrence {

@@ -1,6 +1,6 @@
 // A calendar's text read in a thread of its own, within a time and a memory.
 import { Worker } from "node:worker_threads";
-import { threadEnv } from "../../core/thread-env.ts";
+import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Occurrence, Wanted } from "./events.ts";
 
 export type Read =

@@ -1,5 +1,5 @@
 // Jira's issues. Source: developer.atlassian.com, REST API 3 of Cloud and REST API 2 of Data Center.
-import { at, type Json, listAt, textAt } from "../../core/json.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Ticket, TicketDraft, Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";

@@ -1,5 +1,5 @@
 // Calls of the API that answer with JSON: one place turns statuses into refusals.
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Impersonation, impersonationHeaders, type Who } from "./impersonate.ts";
 import { refusalOf, unreachable } from "./refusals.ts";

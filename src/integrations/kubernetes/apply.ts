@@ -1,10 +1,10 @@
 // A server-side apply as kubectl makes it: fields that client-side appliers declared are taken over, and go with the manifest.
 
-import { canonicalJson } from "../../core/digest.ts";
-import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json.ts";
-import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
-import { jsonLimits } from "../../core/read-json.ts";
+import { jsonLimits } from "../../core/json/read-json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { annotationManager, applyManager, takenOver, withoutEarlier } from "../../kubernetes/field-managers.ts";
 import { mergePatchOf } from "../../kubernetes/merge-patch.ts";

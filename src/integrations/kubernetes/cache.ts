@@ -1,7 +1,7 @@
 // Workloads, pods and nodes of one cluster, kept by watches and answered without waiting.
 import type { ClusterName } from "../../core/ids.ts";
-import { type JsonObject, textAt } from "../../core/json.ts";
-import type { Kind, KubeObject, ObjectRef } from "../../core/kube.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import type { Kind, KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Overview, OverviewScope, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import { workloadState } from "../../kubernetes/health.ts";
 import { isNodeReady, keptNode } from "../../kubernetes/nodes.ts";

@@ -1,6 +1,6 @@
 // What a certificate says to everybody it is shown to.
 import { X509Certificate } from "node:crypto";
-import { type JsonObject, mapAt, textAt } from "../../core/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { PublicCertificate } from "../../core/ports/clusters.ts";
 
 const longestChain = 10;

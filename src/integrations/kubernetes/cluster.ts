@@ -1,9 +1,9 @@
 // One cluster: the port's methods over its API, discovery and caches.
 
-import type { ImpersonationConfig } from "../../core/config.ts";
+import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
-import { isJsonObject, textAt } from "../../core/json.ts";
-import { apiVersionOf, type KubeObject, type Locator, pathOf } from "../../core/kube.ts";
+import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { apiVersionOf, type KubeObject, type Locator, pathOf } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Caller, Cluster, ClusterInfo, ListQuery, OverviewScope } from "../../core/ports/clusters.ts";
 import type { Log } from "../../core/ports/log.ts";

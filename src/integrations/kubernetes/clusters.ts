@@ -1,8 +1,8 @@
 // All configured clusters, opened: their connections, their caches, and when they are warm.
 
-import type { ClusterConfig } from "../../core/config.ts";
+import type { ClusterConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
-import { collectionPath, type Kind } from "../../core/kube.ts";
+import { collectionPath, type Kind } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Caller, Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Log } from "../../core/ports/log.ts";

@@ -4,10 +4,10 @@ import type { RequestOptions } from "node:https";
 import { dirname, resolve } from "node:path";
 import { type Cluster, KubeConfig, loadYaml } from "@kubernetes/client-node";
 import { Agent, type Dispatcher, ProxyAgent } from "undici";
-import type { ClusterConfig } from "../../core/config.ts";
-import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json.ts";
-import { textOrThrow } from "../../core/written.ts";
-import { readLimited } from "../../files/read-limited.ts";
+import type { ClusterConfig } from "../../core/config/config.ts";
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { textOrThrow } from "../../core/text/written.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
 
 export interface Endpoint {
   readonly server: string;

@@ -1,7 +1,7 @@
 // What the API server answers to an eviction that may succeed later: kubectl tries these again too (kubectl pkg/drain/drain.go).
-import { listAt, textAt } from "../../core/json.ts";
-import { type Call, isEviction } from "../../core/kube.ts";
-import { visible } from "../../core/visible.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import { type Call, isEviction } from "../../core/kube/kube.ts";
+import { visible } from "../../core/text/visible.ts";
 import { statusSentence } from "./refusals.ts";
 import type { Answer } from "./request.ts";
 

@@ -1,7 +1,7 @@
 // When the watched certificates end, so that `status` can warn without a call.
 import type { ClusterName } from "../../core/ids.ts";
-import { type JsonObject, textAt } from "../../core/json.ts";
-import type { Kind } from "../../core/kube.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import type { Kind } from "../../core/kube/kube.ts";
 import type { Access, Expiry, Overview, OverviewScope } from "../../core/ports/clusters.ts";
 import { statusTime, warnFrom } from "../../kubernetes/cert-manager.ts";
 import { certificateIn } from "./certificate.ts";

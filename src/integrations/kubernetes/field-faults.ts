@@ -1,7 +1,7 @@
 // What the API server says about single fields, in a sentence each: without the objects that it quotes, the cause first.
-import { listAt, textAt } from "../../core/json.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
 import type { FieldFault } from "../../core/refusal.ts";
-import { visible } from "../../core/visible.ts";
+import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./request.ts";
 
 const mostFaults = 10;

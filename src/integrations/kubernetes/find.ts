@@ -1,8 +1,8 @@
 // What was typed as a target, among what the cluster has: from the caches for workloads, from the server otherwise.
 
 import type { ClusterName } from "../../core/ids.ts";
-import { at, isJsonObject, listAt, textAt } from "../../core/json.ts";
-import { collectionPath, type Kind, type ObjectRef } from "../../core/kube.ts";
+import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { collectionPath, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import type { TargetWords } from "../../core/ports/clusters.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";

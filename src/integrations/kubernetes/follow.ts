@@ -1,8 +1,8 @@
 // Follows one object until a goal is reached, has failed, or the caller has waited long enough.
 
-import { at, isJsonObject, type JsonObject, listAt, numberAt, textAt } from "../../core/json.ts";
-import { collectionPath, fullName, type ObjectRef, pathOf } from "../../core/kube.ts";
-import type { FollowedGoal } from "../../core/plan.ts";
+import { at, isJsonObject, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { collectionPath, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import type { FollowedGoal } from "../../core/records/plan.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";

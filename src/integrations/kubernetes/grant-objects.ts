@@ -1,7 +1,7 @@
 // The objects of grants, for the reaper: listed by their label, removed by their uid; no rights to read a Secret are needed.
-import { expiresAfterAnnotation, grantLabel } from "../../core/access.ts";
-import { canonicalJson } from "../../core/digest.ts";
-import { type Json, listAt, textAt } from "../../core/json.ts";
+import { expiresAfterAnnotation, grantLabel } from "../../core/records/access.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Connection } from "./connect.ts";
 import { type Answer, ClusterHttp, type NoAnswer } from "./request.ts";

@@ -1,7 +1,7 @@
 // A call's bytes: the canonical body that was approved, plus only the declared version fields.
-import { canonicalJson } from "../../core/digest.ts";
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
-import { type Call, type KubeObject, requestAnnotation } from "../../core/kube.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Call, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
 
 export interface Versions {
   /** The object as just read; null for a creation. */

@@ -1,8 +1,8 @@
 // The manifest of a Helm release. Helm keeps the release as JSON, gzipped and in base64 (helm pkg/storage/driver/util.go).
 
 import { gunzipSync } from "node:zlib";
-import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json.ts";
-import { type JsonResult, jsonLimits, notJson, readJson } from "../../core/read-json.ts";
+import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { type JsonResult, jsonLimits, notJson, readJson } from "../../core/json/read-json.ts";
 import { parsed } from "./request.ts";
 
 export const mostReleaseBytes = 16_000_000;

@@ -1,5 +1,5 @@
 // Which cluster answers under a name: the uid of its namespace kube-system, which lives exactly as long as the cluster.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 

@@ -1,7 +1,7 @@
 // Lists of objects, and the same as the server's own table, as kubectl prints it.
 
-import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
-import { apiVersionOf, collectionPath } from "../../core/kube.ts";
+import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { apiVersionOf, collectionPath } from "../../core/kube/kube.ts";
 import type { KubeList, KubeTable, ListQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";

@@ -1,5 +1,5 @@
 // The names of a cluster's namespaces, kept for two seconds: a bare word in a command is looked up among them each time.
-import { listAt, textAt } from "../../core/json.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";

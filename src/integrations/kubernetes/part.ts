@@ -1,5 +1,5 @@
 // What of the caches somebody may see who may not list all: whole namespaces as they are kept, others kind by kind.
-import type { ObjectRef } from "../../core/kube.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Overview, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import type { NamespaceRows } from "./namespace-rows.ts";
 import { Counter, type Trouble, worstFirst } from "./pod-rows.ts";

@@ -1,5 +1,5 @@
 // Pods as the cache keeps them: a few words each, so that ten thousand of them are a few megabytes.
-import { at, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { PodCounts, TroubledPod } from "../../core/ports/clusters.ts";
 import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
 import { podState } from "../../kubernetes/pod-trouble.ts";

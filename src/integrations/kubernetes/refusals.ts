@@ -1,7 +1,7 @@
 // What the API server's Status answers mean to a person: code, sentence and what to do next.
-import { at, listAt, textAt } from "../../core/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { visible } from "../../core/visible.ts";
+import { visible } from "../../core/text/visible.ts";
 import { fieldFaults } from "./field-faults.ts";
 import type { Answer, NoAnswer } from "./request.ts";
 

@@ -2,10 +2,10 @@
 
 import { StringDecoder } from "node:string_decoder";
 import type { Dispatcher } from "undici";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { type JsonLimits, jsonLimits, tryJson } from "../../core/read-json.ts";
-import { readLargeJson } from "../../core/read-large-json.ts";
+import { type JsonLimits, jsonLimits, tryJson } from "../../core/json/read-json.ts";
+import { readLargeJson } from "../../core/json/read-large-json.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
 import { retryAfterMs } from "./retry-after.ts";

@@ -1,5 +1,5 @@
 // When a server that turned a call away wants to be asked again.
-import { numberAt } from "../../core/json.ts";
+import { numberAt } from "../../core/json/json.ts";
 import type { Answer } from "./request.ts";
 
 /** How long the server asks to wait, in ms; null when it does not say. At most five minutes. */

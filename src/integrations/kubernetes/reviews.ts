@@ -1,5 +1,5 @@
 // What people may see, as the cluster's reviews said it in the last half minute.
-import { digestOf } from "../../core/digest.ts";
+import { digestOf } from "../../core/json/digest.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Access, Allowed } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

@@ -1,6 +1,6 @@
 // A token of a service account that ends by itself: TokenRequest, bound to a Secret whose deletion ends it early.
-import { canonicalJson } from "../../core/digest.ts";
-import { textAt } from "../../core/json.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { IssuedToken, TokenWanted } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";

@@ -1,5 +1,5 @@
 // What pods and nodes use, from the metrics API.
-import { listAt, textAt } from "../../core/json.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { bytesOf, cpuMillicores } from "../../kubernetes/quantity.ts";

@@ -1,5 +1,5 @@
 // Watches Certificates or TLS Secrets, once the cluster has the kind and the bot has the right.
-import { collectionPath, type Kind } from "../../core/kube.ts";
+import { collectionPath, type Kind } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { tlsSecrets } from "../../kubernetes/cert-manager.ts";
 import { canI } from "./access.ts";

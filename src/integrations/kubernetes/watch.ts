@@ -1,8 +1,8 @@
 // One watch connection: events line by line until it ends, and how it ended.
 
-import { isJsonObject, type JsonObject, textAt } from "../../core/json.ts";
+import { isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { jsonLimits } from "../../core/read-json.ts";
+import { jsonLimits } from "../../core/json/read-json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { isExpired } from "./refusals.ts";

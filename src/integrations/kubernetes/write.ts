@@ -1,7 +1,7 @@
 // Dry runs and guarded writes: each is sent once, and what is not known to have happened is called unknown.
-import { canonicalJson } from "../../core/digest.ts";
-import { isJsonObject, type Json, textAt } from "../../core/json.ts";
-import { type Call, isEviction, type KubeObject } from "../../core/kube.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
+import { type Call, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";

@@ -1,5 +1,5 @@
 // What is sought, in LogQL. Source: grafana.com/docs/loki/latest/query/log_queries.
-import { valuesPattern } from "../../core/cluster-scope.ts";
+import { valuesPattern } from "../../core/config/cluster-scope.ts";
 import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
 import { levelWords } from "../system/log-search.ts";

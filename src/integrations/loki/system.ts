@@ -1,9 +1,9 @@
 // Loki as the bot knows it. Source: grafana.com/docs/loki/latest/reference/loki-http-api.
 
-import { type Json, listAt, textAt } from "../../core/json.ts";
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { minuteMs } from "../system/log-checks.ts";

@@ -1,6 +1,6 @@
 // The Broker port on NATS: one connection, made at the first call and again after it is lost. The client is loaded then too.
 import { type Broker, type BrokerAddress, BrokerFailure } from "../../core/ports/broker.ts";
-import { redact } from "../../core/secrets.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import type { Session } from "./session.ts";
 
 export function openNats(address: BrokerAddress): Broker {

@@ -2,7 +2,7 @@
 
 import type { CustomFetch } from "openid-client";
 import { Agent, request } from "undici";
-import { checkJsonLimits, tryJson } from "../../core/read-json.ts";
+import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { addressProblem } from "./address.ts";
 import type { ProviderSettings } from "./settings.ts";
 

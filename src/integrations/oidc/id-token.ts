@@ -1,6 +1,6 @@
 // What an ID token must be beyond what the SDK checks, and what is kept of it: pure.
 import { createHash } from "node:crypto";
-import { type JsonObject, textAt } from "../../core/json.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { SigningAlgorithm } from "./settings.ts";
 
 /** A sign-in takes seconds; a token that was issued long before it was made for something else. */

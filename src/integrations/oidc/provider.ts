@@ -1,6 +1,6 @@
 // An OpenID Provider behind the port: the code flow of OpenID Connect Core 1.0, section 3.1, with openid-client.
 import * as sdk from "openid-client";
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type {
   Authentication,

@@ -1,6 +1,6 @@
 // What went wrong at a provider, reduced to a sentence of ours: no token, no code, no word of the provider's own.
 import { AuthorizationResponseError, ResponseBodyError } from "openid-client";
-import { at, type Json } from "../../core/json.ts";
+import { at, type Json } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { CallError } from "./call.ts";
 import { DiscoveryError } from "./discovery.ts";

@@ -1,6 +1,6 @@
 // Was the sign-in as fresh and as strong as demanded? Pure.
-import type { JsonObject } from "../../core/json.ts";
-import type { StepUp } from "../../core/policy.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import type { StepUp } from "../../core/policy/policy.ts";
 import { classOf, methodsOf } from "./strength.ts";
 
 export interface Demanded {

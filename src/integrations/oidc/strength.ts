@@ -1,6 +1,6 @@
 // How a strength of sign-in is asked for, and where it stands in the ID token: providers differ in both. Pure.
-import type { JsonObject } from "../../core/json.ts";
-import type { StepUp } from "../../core/policy.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import type { StepUp } from "../../core/policy/policy.ts";
 
 /**
  * Entra ID has authentication contexts, c1 to c99, in place of `acr_values`: learn.microsoft.com, "Developer guide to Conditional

@@ -1,5 +1,5 @@
 // A call to NATS whose failure is a refusal that names who could not be asked.
-import { oneLine } from "../../core/one-line.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { BrokerFailure } from "../../core/ports/broker.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 

@@ -1,8 +1,8 @@
 // `operator get`: the registered operators and whether they answer; of one, its types and their fields.
-import { textAt } from "../../core/json.ts";
-import { type Message, message, type Part } from "../../core/message.ts";
-import { oneLine } from "../../core/one-line.ts";
-import { optionalWordOf } from "../../core/params.ts";
+import { textAt } from "../../core/json/json.ts";
+import { type Message, message, type Part } from "../../core/messages/message.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Server } from "./queries.ts";
 import { dependentsOf, operatorNamed, type Registered, readRegistry, schemaOf } from "./registry.ts";

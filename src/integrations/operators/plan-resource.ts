@@ -1,7 +1,7 @@
 // What all changes of a resource share, and the plan of an apply, whether it came as a manifest or from a form.
-import { canonicalJson } from "../../core/digest.ts";
-import type { JsonObject } from "../../core/json.ts";
-import type { Invocation } from "../../core/plan.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Declared, isUnderWay, type Place } from "../../operator-kit/protocol.ts";
 import type { SystemDraft } from "../system/change.ts";

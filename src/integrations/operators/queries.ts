@@ -1,5 +1,5 @@
 // The two queries to an operator. Its answers are a stranger's: checked before anything is made of them.
-import { at, isJsonObject, type Json, type JsonObject } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as wire from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";

@@ -1,6 +1,6 @@
 // What approved requests do to a resource: one command to its operator, with the effect's key as the message's id.
-import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
-import type { EffectChange } from "../../core/plan.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { BrokerFailure } from "../../core/ports/broker.ts";
 import type { Effect, EffectKey, Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -1,7 +1,7 @@
 // A schedule that PagerDuty keeps: who is on call of it within a time.
 // Source: developer.pagerduty.com/api-reference, “List all of the on-calls” (GET /oncalls), “Get a schedule” (GET /schedules/{id}),
 // “Pagination”, “Rate limits”.
-import { at, type Json, textAt } from "../../core/json.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";

@@ -1,5 +1,5 @@
 // One question to a Prometheus: its answer as data, and what it says where it can't answer.
-import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";

@@ -1,5 +1,5 @@
 // A query's values at one moment, one for each series.
-import { checkOneCluster } from "../../core/cluster-scope.ts";
+import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { portForQuery } from "./in-view.ts";

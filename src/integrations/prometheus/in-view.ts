@@ -1,5 +1,5 @@
 // A Prometheus narrowed to a cluster: every query gets the cluster's matcher, and targets and rules of other clusters are left out.
-import { type ClusterMatcher, type ClusterView, valuesPattern } from "../../core/cluster-scope.ts";
+import { type ClusterMatcher, type ClusterView, valuesPattern } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { addMatcher, matchersOn } from "./add-matcher.ts";
 import type { Rule } from "./state.ts";

@@ -1,7 +1,7 @@
 // `metrics`: what a PromQL query gives, or a named one about a workload, in the few lines that a phone shows.
-import { type ClusterView, formatClusters, hasOtherCluster } from "../../core/cluster-scope.ts";
-import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/params.ts";
-import type { Picture } from "../../core/picture.ts";
+import { type ClusterView, formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
+import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";

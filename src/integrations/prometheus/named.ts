@@ -1,9 +1,9 @@
 // The queries that have a name: what people ask of a workload or a namespace without writing PromQL.
 
-import { orCommands } from "../../core/command-text.ts";
-import { nearest } from "../../core/nearest.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Unit } from "../../core/value-text.ts";
+import type { Unit } from "../../core/text/value-text.ts";
 import { filled, needsWorkload } from "./own-queries.ts";
 import { type Place, placeText, selector } from "./place.ts";
 import { type RequestQueries, requestQueries, requestSelectors } from "./requests.ts";

@@ -1,5 +1,5 @@
 // What a query is about: a namespace, or a workload by the names of its pods.
-import type { Target } from "../../core/params.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { podsOf } from "../../kubernetes/pod-names.ts";
 import { quoted } from "./text.ts";
 

@@ -1,7 +1,7 @@
 // What a query gave over a time, as a plot beside the answer.
-import type { Attachment } from "../../core/message.ts";
-import type { Line, Picture } from "../../core/picture.ts";
-import type { Unit } from "../../core/value-text.ts";
+import type { Attachment } from "../../core/messages/message.ts";
+import type { Line, Picture } from "../../core/messages/picture.ts";
+import type { Unit } from "../../core/text/value-text.ts";
 import { toldApart } from "./apart.ts";
 import type { Series } from "./series.ts";
 

@@ -1,8 +1,8 @@
 // Series as a short table: what they share stands above it once, the highest come first.
-import { course } from "../../core/course.ts";
-import { bold, code, type Message, message, type Part, type Text } from "../../core/message.ts";
-import { durationText } from "../../core/params.ts";
-import { type Unit, unitOf, valueText } from "../../core/value-text.ts";
+import { course } from "../../core/messages/course.ts";
+import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
 import { labelText, toldApart } from "./apart.ts";
 import type { Seen } from "./metrics.ts";
 import { placeText } from "./place.ts";

@@ -1,9 +1,9 @@
 // What the people who use a workload notice, by the metrics of its requests: more of them fail than usual, or they are slow.
-import { checkOneCluster } from "../../core/cluster-scope.ts";
-import type { Picture } from "../../core/picture.ts";
+import { checkOneCluster } from "../../core/config/cluster-scope.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { type Unit, valueText } from "../../core/value-text.ts";
+import { type Unit, valueText } from "../../core/text/value-text.ts";
 import { type Place, placeText } from "./place.ts";
 import { pictureOf } from "./plot.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";

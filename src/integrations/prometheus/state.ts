@@ -1,5 +1,5 @@
 // What Prometheus says of itself: what it scrapes and what rules it evaluates.
-import { at, type Json, listAt, textAt } from "../../core/json.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { labelsOf } from "./series.ts";
 
 export interface ScrapeTarget {

@@ -1,8 +1,8 @@
 // Prometheus as the bot knows it. Source: prometheus.io/docs/prometheus/latest/querying/api.
-import { type ClusterView, emptyView } from "../../core/cluster-scope.ts";
-import type { Json } from "../../core/json.ts";
+import { type ClusterView, emptyView } from "../../core/config/cluster-scope.ts";
+import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/settings.ts";
+import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Asking, ask } from "./ask.ts";

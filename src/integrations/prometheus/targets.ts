@@ -1,6 +1,6 @@
 // `targets`: what Prometheus scrapes, and what of it is down, the worst job first.
-import { formatServer } from "../../core/cluster-scope.ts";
-import { bold, type Message, message, type Piece, time } from "../../core/message.ts";
+import { formatServer } from "../../core/config/cluster-scope.ts";
+import { bold, type Message, message, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { ScrapeTarget } from "./state.ts";

@@ -1,5 +1,5 @@
 // From where on an alert would fire for what a plot shows, where a rule says it of the same metric.
-import type { Picture } from "../../core/picture.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import type { Place } from "./place.ts";
 import type { Rule } from "./state.ts";
 

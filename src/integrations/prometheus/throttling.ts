@@ -1,7 +1,7 @@
 // Containers that often wait at their CPU limit, by the kubelet's counters.
 import type { Signal, SignalPlace } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { valueText } from "../../core/value-text.ts";
+import { valueText } from "../../core/text/value-text.ts";
 import { type Place, selector } from "./place.ts";
 import { type Limits, riseOf } from "./rise.ts";
 import type { Prometheus } from "./system.ts";

@@ -1,8 +1,8 @@
 // A query that gives too many values is refused with the step that would fit.
 
-import { orCommands } from "../../core/command-text.ts";
-import { fullName } from "../../core/kube.ts";
-import { durationWord, type Target } from "../../core/params.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { durationWord, type Target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Chosen } from "../system/choose.ts";
 import { isTooMuch } from "./ask.ts";

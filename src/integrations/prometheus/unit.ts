@@ -1,5 +1,5 @@
 // The unit of what a query gives, by the names of its metrics, where its functions keep it.
-import { type Unit, unitOf } from "../../core/value-text.ts";
+import { type Unit, unitOf } from "../../core/text/value-text.ts";
 
 const aside = [
   /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/gs,

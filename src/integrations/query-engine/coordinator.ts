@@ -1,6 +1,6 @@
 // The calls to a coordinator. None of them is SQL, which would wait in the very queue that it asks about.
-import { type Json, numberAt, textAt } from "../../core/json.ts";
-import { oneLine } from "../../core/one-line.ts";
+import { type Json, numberAt, textAt } from "../../core/json/json.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import type { Load, QueryEngine } from "../../core/ports/query-engine.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

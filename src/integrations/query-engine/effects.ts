@@ -1,5 +1,5 @@
 // What approved requests may change in a query engine: a query is killed.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectsOf, Look } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,6 +1,6 @@
 // One query, read from the coordinator's BasicQueryInfo.
-import { at, type Json, textAt } from "../../core/json.ts";
-import { oneLine } from "../../core/one-line.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { shapeOf } from "./sql.ts";
 
 export interface Query {

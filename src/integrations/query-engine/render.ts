@@ -1,6 +1,6 @@
 // Queries as people read them on a phone.
-import { bold, code, type Message, message, type Part, type Piece } from "../../core/message.ts";
-import { durationText } from "../../core/params.ts";
+import { bold, code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import type { Query } from "./query.ts";
 
 interface About {

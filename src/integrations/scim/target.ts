@@ -1,5 +1,5 @@
 // Groups of an IdP by SCIM 2.0 (RFC 7643, RFC 7644).
-import { at, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

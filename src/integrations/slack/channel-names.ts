@@ -1,5 +1,5 @@
 // Channels by their names: one listing for all who ask, read as far as is needed; an id that was found once is kept.
-import { listAt, textAt } from "../../core/json.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
 import { failureOf } from "./failure.ts";

@@ -1,7 +1,7 @@
 // Web API clients: one for what a person waits for, one for the outbox, one for looking things up, since one 429 pauses a client.
 import { WebClient, type WebClientOptions } from "@slack/web-api";
-import type { Json, JsonObject } from "../../core/json.ts";
-import { isJsonObject } from "../../core/json.ts";
+import type { Json, JsonObject } from "../../core/json/json.ts";
+import { isJsonObject } from "../../core/json/json.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { failureOf, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";

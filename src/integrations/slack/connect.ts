@@ -2,8 +2,8 @@
 
 import { Server } from "node:http";
 import { App, type Receiver } from "@slack/bolt";
-import type { Json } from "../../core/json.ts";
-import type { Picture } from "../../core/picture.ts";
+import type { Json } from "../../core/json/json.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Surface } from "../../core/ports/surface.ts";

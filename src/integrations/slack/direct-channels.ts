@@ -1,5 +1,5 @@
 // The direct message channel with each person: asked once, remembered.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 
 export function directChannels(api: Api): (userId: string) => Promise<string> {

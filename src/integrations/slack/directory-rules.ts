@@ -1,6 +1,6 @@
 // Who counts as a member and which channels are ours: decided on Slack's fields, missing ones count against.
-import type { Json } from "../../core/json.ts";
-import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Home } from "./home.ts";
 import { tokenRefused } from "./token-watch.ts";

@@ -1,9 +1,9 @@
 // A call to Slack whose headers are looked at too: for `doctor`, which asks what the clients hide.
 
-import type { Json } from "../../core/json.ts";
-import { at, isJsonObject, textAt } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
+import { at, isJsonObject, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { tryJson } from "../../core/read-json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
 import { apiBase } from "./clients.ts";
 import type { Method } from "./scopes.ts";
 

@@ -1,11 +1,11 @@
 // Files in and out: manifests that people attach, and what does not fit into a message.
 
-import { at, textAt } from "../../core/json.ts";
-import type { Attachment } from "../../core/message.ts";
-import type { Picture } from "../../core/picture.ts";
+import { at, textAt } from "../../core/json/json.ts";
+import type { Attachment } from "../../core/messages/message.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { writtenText } from "../../core/written.ts";
+import { writtenText } from "../../core/text/written.ts";
 import type { Api } from "./clients.ts";
 import { UploadNotTaken } from "./failure.ts";
 import { insist, type Patience } from "./insist.ts";

@@ -1,8 +1,8 @@
 // The one gate of every outbound string: what has the shape of a secret is replaced, and the rest is made visible.
 
-import { mapMessage } from "../../core/map-message.ts";
-import type { Message } from "../../core/message.ts";
-import { redact } from "../../core/secrets.ts";
+import { mapMessage } from "../../core/messages/map-message.ts";
+import type { Message } from "../../core/messages/message.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { visible } from "./render/visible.ts";
 
 /** One string on its way out: redacted, then made visible. */

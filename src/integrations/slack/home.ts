@@ -1,5 +1,5 @@
 // Where the bot is at home: its workspace and its own account, asked once at the start.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 
 export interface Home {

@@ -1,6 +1,6 @@
 // Accounts of Slack's directory, asked for at once by those who need them: a few one by one, many by whole pages where that is less.
-import type { Json } from "../../core/json.ts";
-import { at, listAt, textAt } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
 import type { PatientApi } from "./patient-api.ts";

@@ -1,7 +1,7 @@
 // What the bot's own posts said when it last wrote them, so that a change by somebody else is noticed.
 import { createHash } from "node:crypto";
 import type { KnownBlock } from "@slack/types";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import { leafLetters } from "./receive/letters.ts";
 
 export interface OwnPosts {

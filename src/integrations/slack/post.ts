@@ -1,5 +1,5 @@
 // An answer posted where others or only its asker read: once, also when Slack's reply to the post was lost.
-import { textAt } from "../../core/json.ts";
+import { textAt } from "../../core/json/json.ts";
 import { failureOf, failureText } from "./failure.ts";
 import { insist, type Patience } from "./insist.ts";
 import { findPosted, type Spot } from "./outbox/find-posted.ts";

@@ -1,5 +1,5 @@
 // Answers of Slack kept for one run of a program that looks at everything once, such as `doctor`.
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 
 /** Only for methods that change nothing. A failure is not kept. */

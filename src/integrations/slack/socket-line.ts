@@ -1,10 +1,10 @@
 // One socket to Slack: opened, watched for its end and for Slack's announcement of it, closed.
 
 import { type App, SocketModeReceiver } from "@slack/bolt";
-import { mapAt } from "../../core/json.ts";
+import { mapAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { checkJsonLimits, tryJson } from "../../core/read-json.ts";
+import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";

@@ -1,6 +1,6 @@
 // Slack's user groups with their members: one answer holds them all, since some twenty questions a minute are allowed.
-import type { Json } from "../../core/json.ts";
-import { listAt, textAt } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { makeCache } from "./cache.ts";
 import type { Api } from "./clients.ts";

@@ -1,5 +1,5 @@
 // A record as a syslog message, and messages as a stream: RFC 5424, framed by octet counting (RFC 6587, 3.4.1; RFC 5425, 4.3).
-import type { AuditRecord } from "../../core/audit.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 
 /** RFC 5424, 6.2.1: 13 is "log audit". */
 const facility = 13;

@@ -1,6 +1,6 @@
 // An access target of the configuration as a server of its system.
-import type { AccessTargetConfig } from "../../core/access-targets.ts";
-import type { Config } from "../../core/config.ts";
+import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
+import type { Config } from "../../core/config/config.ts";
 import type { Configured } from "./define.ts";
 
 type Target<Kind> = Extract<AccessTargetConfig, { readonly kind: Kind }>;

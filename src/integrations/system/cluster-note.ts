@@ -1,6 +1,6 @@
 // Adds to an answer what people must know when its server holds several clusters.
-import { type ClusterView, mixedWarning } from "../../core/cluster-scope.ts";
-import type { Message, Part } from "../../core/message.ts";
+import { type ClusterView, mixedWarning } from "../../core/config/cluster-scope.ts";
+import type { Message, Part } from "../../core/messages/message.ts";
 
 interface Note {
   /** Of the server. */

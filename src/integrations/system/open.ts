@@ -1,7 +1,7 @@
 // Every outside system that the configuration names, opened: its address, credential and certificates in one place.
 
-import { emptyScope, viewOf } from "../../core/cluster-scope.ts";
-import type { Config } from "../../core/config.ts";
+import { emptyScope, viewOf } from "../../core/config/cluster-scope.ts";
+import type { Config } from "../../core/config/config.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { BrokerAddress, OpenBroker } from "../../core/ports/broker.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
@@ -15,7 +15,7 @@ import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { readLimited } from "../../files/read-limited.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
 import { portsByCluster } from "./by-cluster.ts";

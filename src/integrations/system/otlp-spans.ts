@@ -1,5 +1,5 @@
 // Spans in OpenTelemetry's JSON. Source: opentelemetry.io/docs/specs/otlp, “JSON Protobuf Encoding”.
-import { at, type Json, listAt, textAt } from "../../core/json.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KeptSpan } from "./trace-spans.ts";
 
 /** `resourceSpans`: the list of that name. */

@@ -1,5 +1,5 @@
 // What the stand-ins of trackers keep.
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import type { TrackerSettings } from "../../core/ports/tracker.ts";
 import type { StandIn, StandInAnswer } from "./stand-in.ts";
 

@@ -1,5 +1,5 @@
 // An on-call schedule of the configuration as a server of the system that keeps it.
-import type { Config, ScheduleConfig } from "../../core/config.ts";
+import type { Config, ScheduleConfig } from "../../core/config/config.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Configured } from "./define.ts";

@@ -1,8 +1,8 @@
 // What issue trackers share: their place in the configuration, text that stays text, and how answers are read.
 
-import type { Config } from "../../core/config.ts";
-import type { Json } from "../../core/json.ts";
-import { oneLine } from "../../core/one-line.ts";
+import type { Config } from "../../core/config/config.ts";
+import type { Json } from "../../core/json/json.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import type { Ticket, TicketDraft, Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";

@@ -1,11 +1,11 @@
 // VictoriaLogs as the bot knows it. Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
 
-import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json.ts";
+import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Kept, Sought } from "../../core/ports/log-search.ts";
-import { tryJson } from "../../core/read-json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/settings.ts";
-import { timeSlices } from "../../core/turns.ts";
+import * as s from "../../core/config/settings.ts";
+import { timeSlices } from "../../core/async/turns.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields } from "../system/log-fields.ts";

@@ -1,5 +1,5 @@
 // How much a manifest may be.
-import type { Config } from "../../core/config.ts";
+import type { Config } from "../../core/config/config.ts";
 
 export interface ManifestLimits {
   /** Without the indentation, which can be half of a deep definition. */

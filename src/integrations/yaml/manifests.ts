@@ -2,7 +2,7 @@
 import { Worker } from "node:worker_threads";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { threadEnv } from "../../core/thread-env.ts";
+import { threadEnv } from "../../core/async/thread-env.ts";
 import { deadlineOf, defaultLimits, type ManifestLimits, weightOf } from "./limits.ts";
 import type { Job } from "./worker.ts";
 

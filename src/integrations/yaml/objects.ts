@@ -1,5 +1,5 @@
 // Documents → Kubernetes objects: lists taken apart, each one complete and named in visible characters.
-import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { ManifestDocument, ReadAs } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { hiddenCharacter } from "./hidden.ts";

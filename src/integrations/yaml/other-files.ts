@@ -1,5 +1,5 @@
 // Files that stand beside manifests and are none: named as what they are, with the command that makes manifests of them.
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 interface OtherFile {

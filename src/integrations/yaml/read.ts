@@ -1,6 +1,6 @@
 // A manifest's text → the values of its documents, as kubectl reads them.
 import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "yaml";
-import { causeNear, type Found } from "../../core/yaml-causes.ts";
+import { causeNear, type Found } from "../../core/text/yaml-causes.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { movedIn } from "./moved-in.ts";
 import { plainWords } from "./parser-words.ts";

@@ -1,6 +1,6 @@
 // One value or key of a parsed document, as kubectl takes it; what JSON or Kubernetes cannot hold is refused.
 import type { Scalar } from "yaml";
-import type { Json } from "../../core/json.ts";
+import type { Json } from "../../core/json/json.ts";
 import { hiddenCharacter } from "./hidden.ts";
 import { type PlainValue, plainValue } from "./plain.ts";
 import { lost, type Spot, type Unreadable, unreadable } from "./wrong.ts";

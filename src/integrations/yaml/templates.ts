@@ -1,5 +1,5 @@
 // Templates that nobody has filled in yet: named as what they are, with the command that fills them in.
-import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 const fillIn = (command: string): string => `Render it first and use the output: ${command} | countersign risk -f -`;

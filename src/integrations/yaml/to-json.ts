@@ -1,7 +1,7 @@
 // A parsed YAML document as the JSON that kubectl makes of it, within limits.
 import { isDeepStrictEqual } from "node:util";
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap } from "yaml";
-import type { Json, JsonObject } from "../../core/json.ts";
+import type { Json, JsonObject } from "../../core/json/json.ts";
 import { refuseEscapedEnd, refuseInBrackets } from "./disputed.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { keyName, scalarJson, sourceOf } from "./scalar.ts";

@@ -1,6 +1,6 @@
 // What is said of a manifest that cannot be read, without the secrets in it.
 import type { Refusal } from "../../core/refusal.ts";
-import { withoutSecretsOf } from "../../core/secrets.ts";
+import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
 
 /** Whatever ending or letters it was given: a mistyped Secret has values, too. */
 const isSecrets = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;

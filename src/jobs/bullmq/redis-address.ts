@@ -1,7 +1,7 @@
 // The address of Redis: what REDIS_URL says, read strictly, and what may be printed of it.
 
 import type { ConnectionOptions } from "node:tls";
-import { readLimited } from "../../files/read-limited.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
 
 export interface Node {
   readonly host: string;

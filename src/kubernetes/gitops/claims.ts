@@ -1,7 +1,7 @@
 // Who an object says that its owners are. Anybody can copy a label, so only the app's own list is proof.
-import { appKinds } from "../../core/app.ts";
-import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
-import { type Locator, labelsOf } from "../../core/kube.ts";
+import { appKinds } from "../../core/kube/app.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { type Locator, labelsOf } from "../../core/kube/kube.ts";
 
 export interface Claim {
   readonly kind: keyof typeof appKinds;

@@ -1,9 +1,9 @@
 // What an app deploys, and where: by itself, and through the apps that it deploys.
-import { appKinds, type Deployed } from "../../core/app.ts";
-import { canonicalJson } from "../../core/digest.ts";
-import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
-import type { Locator } from "../../core/kube.ts";
-import { oneLine } from "../../core/one-line.ts";
+import { appKinds, type Deployed } from "../../core/kube/app.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { Locator } from "../../core/kube/kube.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { isArgo } from "./app.ts";
 
 /** With more objects the policy is asked about their namespaces. */

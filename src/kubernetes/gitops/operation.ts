@@ -1,8 +1,8 @@
 // The operation that asks Argo CD for a sync: how it starts clean, whose it is, and how it is stopped.
-import { appKinds } from "../../core/app.ts";
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
-import { type Call, requestAnnotation } from "../../core/kube.ts";
-import type { ObjectChange } from "../../core/plan.ts";
+import { appKinds } from "../../core/kube/app.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Call, requestAnnotation } from "../../core/kube/kube.ts";
+import type { ObjectChange } from "../../core/records/plan.ts";
 
 /**
  * The controller merges a new operation into the state of the last one, and resumes from the result: with that one's `prune` and

@@ -1,7 +1,7 @@
 // Whether the sync windows of an AppProject allow a sync now. It follows `SyncWindows` in Argo CD's pkg/apis/application/v1alpha1/types.go.
-import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json.ts";
-import { oneLine } from "../../core/one-line.ts";
-import { isZone, shownAt } from "../../core/zone.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { isZone, shownAt } from "../../core/time/zone.ts";
 import { isValidSchedule, nextStart } from "./argo-cron.ts";
 import { matchesGlob } from "./argo-glob.ts";
 

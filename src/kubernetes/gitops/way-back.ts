@@ -1,8 +1,8 @@
 // Which command rolls a workload back through its owner, or why none does.
 
-import { canonicalJson } from "../../core/digest.ts";
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
-import { fullName, type Locator } from "../../core/kube.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { fullName, type Locator } from "../../core/kube/kube.ts";
 import { appTitle, healsItself, isArgo, syncsByItself } from "./app.ts";
 import { helmReleaseOf, templateWrittenAt } from "./claims.ts";
 import { argoManager } from "./reverts.ts";

@@ -1,5 +1,5 @@
 // Whether the controller of Argo Rollouts has done what a verb asked for.
-import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json.ts";
+import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { analysisLines, type RolloutState, rolloutState, standingWords } from "../argo-rollout.ts";
 import { imagesOf } from "../history.ts";
 import type { JobStatus } from "../job-status.ts";

@@ -1,6 +1,6 @@
 // Whether Argo CD or Flux has finished the sync that carries the plan's token.
 
-import { listAt, mapAt, textAt } from "../../core/json.ts";
+import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { appRow, safeLine } from "../gitops/app.ts";
 import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";

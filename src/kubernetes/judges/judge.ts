@@ -1,5 +1,5 @@
 // Reads from an object's status whether its controller has done what a plan asked for.
-import type { JsonObject } from "../../core/json.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { JobStatus } from "../job-status.ts";
 

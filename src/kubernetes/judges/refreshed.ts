@@ -1,5 +1,5 @@
 // Whether External Secrets has read the store since the bot asked it to.
-import { type JsonObject, textAt } from "../../core/json.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { conditionOf } from "../cert-manager.ts";
 import { isSynced, secretNameOf, syncProblem } from "../external-secrets.ts";
 import type { Judge } from "./judge.ts";

@@ -1,5 +1,5 @@
 // Whether the Spark Operator has done what was asked. Its error text is left out: it may quote credentials, and this goes into the audit log.
-import { type JsonObject, textAt } from "../../core/json.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { JobStatus } from "../job-status.ts";
 import { errorOf, exitIn, exitWords, hasEnded, isSuspended, stateOf, submissionOf } from "../spark/application.ts";

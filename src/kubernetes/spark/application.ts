@@ -1,6 +1,6 @@
 // What a SparkApplication and a ScheduledSparkApplication say of themselves. Source: kubeflow/spark-operator 2.5, api/v1beta2.
-import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json.ts";
-import type { Kind } from "../../core/kube.ts";
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { Kind } from "../../core/kube/kube.ts";
 
 export const sparkGroup = "sparkoperator.k8s.io";
 export const applications = `sparkapplications.${sparkGroup}`;

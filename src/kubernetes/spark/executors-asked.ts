@@ -1,5 +1,5 @@
 // How many executors an application or a schedule may start: what a rule's limit on replicas counts.
-import type { Kind, KubeObject } from "../../core/kube.ts";
+import type { Kind, KubeObject } from "../../core/kube/kube.ts";
 import { isSpark, isSuspended, runSpecOf } from "./application.ts";
 import { sizeOf } from "./size.ts";
 

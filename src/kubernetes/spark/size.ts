@@ -1,5 +1,5 @@
 // What the pods of a run request. Sources: Spark's BasicDriverFeatureStep and BasicExecutorFeatureStep, the operator's submission.go.
-import { at, type JsonObject, textAt } from "../../core/json.ts";
+import { at, type JsonObject, textAt } from "../../core/json/json.ts";
 import { quantity } from "../quantity.ts";
 import type { Role } from "./application.ts";
 import { sparkAmount, sparkMiB } from "./memory.ts";

@@ -2,7 +2,7 @@
 
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
-import { readLimited } from "../../files/read-limited.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
 
 export interface Address {
   readonly host: string;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { controllers } from "../../../src/approvals/risks/catalogue/index.ts";
-import { riskFactsOf } from "../../../src/approvals/risks.ts";
+import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import { change, digest, kindsOf, type Manifest } from "./make.ts";
 
 const object = (type: string, spec: object = { a: 1 }): Manifest => {

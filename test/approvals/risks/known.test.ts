@@ -1,9 +1,9 @@
 // Risks that a change brings, and those that were there before: a policy can ask for either.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decidePolicy } from "../../../src/approvals/policy.ts";
-import { riskFactsOf } from "../../../src/approvals/risks.ts";
-import type { RiskKind } from "../../../src/core/risk.ts";
+import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
+import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
+import type { RiskKind } from "../../../src/core/policy/risk.ts";
 import { aboutPlan } from "../../../src/dispatch/plan/question.ts";
 import { makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "../make.ts";
 import { change, digest, type Manifest, podSpec } from "./make.ts";

@@ -1,8 +1,8 @@
 // Planned changes of objects, for the fixtures of risk facts.
-import { riskFactsOf } from "../../../src/approvals/risks.ts";
+import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
-import { at, type JsonObject, textAt } from "../../../src/core/json.ts";
-import type { PreviewedChange } from "../../../src/core/plan.ts";
+import { at, type JsonObject, textAt } from "../../../src/core/json/json.ts";
+import type { PreviewedChange } from "../../../src/core/records/plan.ts";
 
 export interface Manifest {
   readonly apiVersion: string;

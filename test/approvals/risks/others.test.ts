@@ -1,7 +1,7 @@
 // Risk facts about rights, guards, data, availability and exposure: each with what it catches and what it lets pass.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { riskFactsOf } from "../../../src/approvals/risks.ts";
+import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import { change, deployment, kindsOf, type Manifest, podSpec } from "./make.ts";
 
 const rbac = "rbac.authorization.k8s.io/v1";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { decidePolicy } from "../../../src/approvals/policy.ts";
-import { solve } from "../../../src/approvals/quorum.ts";
+import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
+import { solve } from "../../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../../src/core/ids.ts";
-import type { Decision, Match, Rule } from "../../../src/core/policy.ts";
-import type { RiskKind } from "../../../src/core/risk.ts";
+import type { Decision, Match, Rule } from "../../../src/core/policy/policy.ts";
+import type { RiskKind } from "../../../src/core/policy/risk.ts";
 import { makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "../make.ts";
 
 const exposure: readonly RiskKind[] = ["network-exposure"];

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type JsonObject, listAt, textAt } from "../../../src/core/json.ts";
+import { type JsonObject, listAt, textAt } from "../../../src/core/json/json.ts";
 import { programsFor } from "../../cluster/build.ts";
 import { runKubectl } from "../../cluster/kubectl.ts";
 import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";

@@ -1,7 +1,7 @@
 // The same by the program: planned, each call sent once, and what was stored compared with what was approved.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../../../src/clock.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";

@@ -1,6 +1,6 @@
 // An object as it is compared with another one that was made by the same steps elsewhere.
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../src/core/json.ts";
-import { requestAnnotation } from "../../../src/core/kube.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
+import { requestAnnotation } from "../../../src/core/kube/kube.ts";
 import { lastAppliedAnnotation } from "../../../src/kubernetes/normalise.ts";
 
 /** Without what the server counts and dates, managers' names, and our own mark of the request. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { type SampleCluster, startSampleCluster } from "../../../demo/cluster/cluster.ts";
-import { type JsonObject, mapAt, textAt } from "../../../src/core/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { type ByUs, openUs } from "./by-us.ts";
 import { type ApplyCase, cases, definition } from "./cases.ts";
 import { comparable, withoutOwners } from "./comparable.ts";

@@ -1,7 +1,7 @@
 // What kubectl left on a real control plane, kept for the stand-in: node test/commands/apply/recorded.ts writes it again.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isJsonObject, type JsonObject, listAt, mapAt } from "../../../src/core/json.ts";
+import { isJsonObject, type JsonObject, listAt, mapAt } from "../../../src/core/json/json.ts";
 import { startTestCluster } from "../../cluster/start.ts";
 import { type Objects, openKubectl } from "./by-kubectl.ts";
 import { cases } from "./cases.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { sealRecord } from "../../../src/audit/chain.ts";
 import { exportLines } from "../../../src/audit/export.ts";
-import { systemClock } from "../../../src/clock.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { openStore } from "../../../src/store/open.ts";
 import { freshDatabase, serverUrl, sql } from "../../postgres/fresh.ts";
 import { silent } from "../../store/samples.ts";

@@ -1,5 +1,5 @@
 // I6, of cards: once every message has gone out, each request has one card that counts, and it shows what the record says.
-import type { AuditRecord } from "../../../src/core/audit.ts";
+import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { Finding, ShownCard } from "./history.ts";
 import type { Read } from "./read.ts";
 

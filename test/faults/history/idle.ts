@@ -1,7 +1,7 @@
 // When a bot has nothing under way any more: asked over its socket, as the command line asks.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findBot } from "../../../src/server/control-client.ts";
+import { findBot } from "../../../src/app/server/control-client.ts";
 import type { Town } from "../../support/town.ts";
 
 /** Resolves when no message waits for Slack any more. */

@@ -6,7 +6,7 @@ import { DEMO_REAPER } from "../../../demo/cluster/seed/rights.ts";
 import type { ActOutcome } from "../../../demo/slack/acts/outcome.ts";
 import type { Message, ViewRecord } from "../../../demo/slack/records.ts";
 import { checkpointsIn } from "../../../src/audit/files.ts";
-import { findBot } from "../../../src/server/control-client.ts";
+import { findBot } from "../../../src/app/server/control-client.ts";
 import { actionIdOf, type Town, writesOf } from "../../support/town.ts";
 import type { OpenedRecord } from "./backends.ts";
 import type { ClusterCall, Deed, FrontEvent, History, Loss, Rules, ShownCard, Sink } from "./history.ts";

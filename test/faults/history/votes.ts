@@ -1,5 +1,5 @@
 // I3: nothing ran without enough distinct people, who did approve it at the front and still counted when it ran.
-import type { AuditRecord } from "../../../src/core/audit.ts";
+import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding, History } from "./history.ts";
 import { callName, type Op, type Read } from "./read.ts";
 

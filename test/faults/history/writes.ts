@@ -1,5 +1,5 @@
 // I1, I2 and I4: no write without its intent, none twice, and none whose end nobody says.
-import type { AuditRecord } from "../../../src/core/audit.ts";
+import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding } from "./history.ts";
 import { callName, type Read } from "./read.ts";
 

@@ -1,7 +1,7 @@
 // What the stand-in claims of Alertmanager, on a real one: the same questions, silences and mistakes.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { EffectChange } from "../../../src/core/plan.ts";
+import type { EffectChange } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { effects } from "../../../src/integrations/alertmanager/effects.ts";
 import { readMatchers } from "../../../src/integrations/alertmanager/matchers.ts";

@@ -1,7 +1,7 @@
 // DataOS use cases: the contract of access targets, and what is DataOS' own.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { useCaseName } from "../../../src/core/access-targets.ts";
+import { useCaseName } from "../../../src/core/config/access-targets.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { dataos } from "../../../src/integrations/dataos/index.ts";
 import { dataosStandIn, readSales } from "../../../src/integrations/dataos/stand-in.ts";

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { emptyScope } from "../../../src/core/cluster-scope.ts";
+import { emptyScope } from "../../../src/core/config/cluster-scope.ts";
 import type { RanChange } from "../../../src/core/ports/change-marks.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import type { Request } from "../../../src/core/request.ts";
+import type { Request } from "../../../src/core/records/request.ts";
 import { markChange } from "../../../src/dispatch/execute/mark-change.ts";
 import { standIn } from "../../../src/integrations/grafana/stand-in.ts";
 import { system } from "../../../src/integrations/grafana/system.ts";

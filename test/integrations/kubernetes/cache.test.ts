@@ -5,8 +5,8 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import fc from "fast-check";
 import { asClusterName } from "../../../src/core/ids.ts";
-import type { JsonObject } from "../../../src/core/json.ts";
-import type { Kind } from "../../../src/core/kube.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { Kind } from "../../../src/core/kube/kube.ts";
 import { WorkloadCache } from "../../../src/integrations/kubernetes/cache.ts";
 
 const now = Date.UTC(2026, 0, 1);

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { inspect } from "node:util";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { type Connection, connect } from "../../../src/integrations/kubernetes/connect.ts";
 import { kubeconfig } from "../../support/scripted-cluster.ts";
 import { startTlsApi } from "../../support/tls-api.ts";

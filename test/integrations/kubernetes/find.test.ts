@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterName } from "../../../src/core/ids.ts";
-import type { Json } from "../../../src/core/json.ts";
+import type { Json } from "../../../src/core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
 import { type FindParts, find } from "../../../src/integrations/kubernetes/find.ts";
 import { deploymentKind } from "../../support/scripted-adapter.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
 import { afterEach, beforeEach, describe, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { eventually } from "../../support/hand-clock.ts";
 import { checkout, feed, never, openScriptedAdapter, type ScriptedAdapter } from "../../support/scripted-adapter.ts";
 import { sendJson } from "../../support/scripted-cluster.ts";

@@ -1,7 +1,7 @@
 // Which object a call's path is about, and which bodies carry the request's annotation.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Call } from "../../../src/core/kube.ts";
+import type { Call } from "../../../src/core/kube/kube.ts";
 import { guardedBody, isSubresource, objectPath } from "../../../src/integrations/kubernetes/guard.ts";
 
 const table: readonly (readonly [string, string])[] = [

@@ -1,8 +1,8 @@
 // Webhooks and validation quote what they refuse: the value of a Secret is not told again.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
-import type { Call } from "../../../src/core/kube.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { Call } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import {
   checkout,

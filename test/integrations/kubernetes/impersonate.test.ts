@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accountPerson } from "../../../src/core/account.ts";
-import type { ImpersonationConfig } from "../../../src/core/config.ts";
-import { mappedClaims } from "../../../src/core/impersonation-claims.ts";
+import type { ImpersonationConfig } from "../../../src/core/config/config.ts";
+import { mappedClaims } from "../../../src/core/kube/impersonation-claims.ts";
 import type { Link, Person } from "../../../src/core/person.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { impersonationHeaders, whoIs } from "../../../src/integrations/kubernetes/impersonate.ts";

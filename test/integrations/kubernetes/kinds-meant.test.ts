@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asClusterName } from "../../../src/core/ids.ts";
-import { fullName, type Kind, kindTitle, typedName } from "../../../src/core/kube.ts";
+import { fullName, type Kind, kindTitle, typedName } from "../../../src/core/kube/kube.ts";
 import { kindsMeant, withNamesakes } from "../../../src/integrations/kubernetes/kinds-meant.ts";
 
 const kind = (apiVersion: string, name: string, shortNames: readonly string[] = []): Kind => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { ChangesQuery, RecentChange } from "../../../src/core/ports/recent-changes.ts";
 import { RecentChanges } from "../../../src/integrations/kubernetes/recent/recent.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";

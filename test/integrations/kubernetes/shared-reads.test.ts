@@ -1,8 +1,8 @@
 // What one person's question has read serves others who may read it too, for a second, and nobody else.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
-import type { Kind } from "../../../src/core/kube.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { Kind } from "../../../src/core/kube/kube.ts";
 import type { Caller, Cluster, KubeList } from "../../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import { SharedReads } from "../../../src/integrations/kubernetes/shared-reads.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
 import { afterEach, beforeEach, describe, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Overview } from "../../../src/core/ports/clusters.ts";
 import { eventually } from "../../support/hand-clock.ts";
 import { feed, openScriptedAdapter, type ScriptedAdapter } from "../../support/scripted-adapter.ts";

@@ -1,8 +1,8 @@
 // Reads and writes against a server that fails in every way: what is known is said, and nothing more.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
-import { type JsonObject, textAt } from "../../../src/core/json.ts";
-import type { Call, Kind } from "../../../src/core/kube.ts";
+import { type JsonObject, textAt } from "../../../src/core/json/json.ts";
+import type { Call, Kind } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { eventually } from "../../support/hand-clock.ts";
 import {

@@ -1,5 +1,5 @@
 // The broker in memory keeps the contract of NATS.
-import { systemClock } from "../../../src/clock.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../../src/integrations/nats/stand-in.ts";
 import { brokerContract } from "../../contracts/broker.ts";
 

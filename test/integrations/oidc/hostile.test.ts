@@ -1,7 +1,7 @@
 // Every wrong answer of an OpenID Provider is refused by name, and an honest one among them is taken.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import {
   encoded,
   type HostileProvider,

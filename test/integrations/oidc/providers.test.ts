@@ -1,8 +1,8 @@
 // Tokens of the shapes that real providers send to whoever asks for a fresh, strong sign-in, and only on the requests that make them.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
-import type { StepUp } from "../../../src/core/policy.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { StepUp } from "../../../src/core/policy/policy.ts";
 import { accepted, type Bench, newSecrets, openBench, redirectUri, refusal, visit } from "./visits.ts";
 
 let bench: Bench;

@@ -1,8 +1,8 @@
 // A step-up is met only by what the ID token itself says, and a refusal names the demand that was not met.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
-import type { StepUp } from "../../../src/core/policy.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { StepUp } from "../../../src/core/policy/policy.ts";
 import { accepted, type Bench, newSecrets, openBench, redirectUri, refusal, signIn } from "./visits.ts";
 
 let bench: Bench;

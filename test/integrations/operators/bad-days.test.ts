@@ -1,5 +1,5 @@
 // The bad days of operators, on the broker in memory.
-import { systemClock } from "../../../src/clock.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../../src/integrations/nats/stand-in.ts";
 import { badDays } from "./bad-days.ts";
 

@@ -1,7 +1,7 @@
 // The bot's effects and the kit together, when the broker, the operator or its platform fails: nothing runs twice.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { type Broker, BrokerFailure } from "../../../src/core/ports/broker.ts";
 import type { Effect } from "../../../src/core/ports/effects.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";

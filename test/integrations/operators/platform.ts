@@ -1,6 +1,6 @@
 // A platform without any idempotency of its own, so that a second start shows; and manifests for its operator.
 import { stringify } from "yaml";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { manifestOf } from "../../../src/operator-kit/manifest.ts";
 import type { Operator, Runtime } from "../../../src/operator-kit/operator.ts";
 import { sampleOperator } from "../../../src/operator-kit/sample.ts";

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { verbs } from "../../../src/commands/index.ts";
 import { problemsIn } from "../../../src/config/written.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { readSetting } from "../../../src/core/settings.ts";
+import { readSetting } from "../../../src/core/config/settings.ts";
 import { commandText } from "../../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { namedQuery } from "../../../src/integrations/prometheus/named.ts";

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { emptyScope } from "../../../src/core/cluster-scope.ts";
+import { emptyScope } from "../../../src/core/config/cluster-scope.ts";
 import type { Systems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { metrics } from "../../../src/integrations/prometheus/metrics.ts";

@@ -4,7 +4,7 @@ import { describe, it } from "node:test";
 import type { Fault } from "../../../demo/slack/faults.ts";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
 import type { Message } from "../../../demo/slack/records.ts";
-import { message } from "../../../src/core/message.ts";
+import { message } from "../../../src/core/messages/message.ts";
 import type { Reply } from "../../../src/core/ports/surface.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { inParts } from "../../../src/integrations/slack/render/file-as-text.ts";

@@ -1,7 +1,7 @@
 // Which events count for an incident's timeline, and how a message becomes plain text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Home } from "../../../src/integrations/slack/home.ts";
 import { chatMessage } from "../../../src/integrations/slack/receive/chat-message.ts";
 import { decodeHeard } from "../../../src/integrations/slack/receive/decode-heard.ts";

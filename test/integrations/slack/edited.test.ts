@@ -1,7 +1,7 @@
 // Which edits of a message are commands, and by what name each is known.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { decode, deliveryOf } from "../../../src/integrations/slack/receive/decode.ts";
 
 const home = { enterpriseId: null, teamId: "T1", botUserId: "UBOT", botId: "BBOT", teamName: "Acme" };

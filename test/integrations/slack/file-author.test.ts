@@ -1,7 +1,7 @@
 // Who wrote a file is asked of Slack, and a file whose author stays unknown is not read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Json } from "../../../src/core/json.ts";
+import type { Json } from "../../../src/core/json/json.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { type FileAccess, readFile } from "../../../src/integrations/slack/files.ts";
 import { decodeFile } from "../../../src/integrations/slack/receive/decode-message.ts";

@@ -1,9 +1,9 @@
 // What has the shape of a secret leaves no message, wherever in the message it stands.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { message } from "../../../src/core/message.ts";
-import type { Picture } from "../../../src/core/picture.ts";
-import { redact } from "../../../src/core/secrets.ts";
+import { message } from "../../../src/core/messages/message.ts";
+import type { Picture } from "../../../src/core/messages/picture.ts";
+import { redact } from "../../../src/core/secrets/secrets.ts";
 import { passMessage } from "../../../src/integrations/slack/gate.ts";
 
 // Put together here, so that no scanner takes this file's examples for real ones.

@@ -1,7 +1,7 @@
 // A list that is longer than a message: its first rows whole, how many more there are, and how to see them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { code, type List, message, type Part, person, time } from "../../../src/core/message.ts";
+import { code, type List, message, type Part, person, time } from "../../../src/core/messages/message.ts";
 import { fit, messageRoom } from "../../../src/integrations/slack/render/fit.ts";
 
 const row = (index: number, title = "Scale search from 2 to 5 replicas"): List["rows"][number] => [

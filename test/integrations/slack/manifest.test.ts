@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { Ajv } from "ajv";
 import addFormats from "ajv-formats";
 import { defaultShortcuts } from "../../../demo/slack/seed.ts";
-import type { Json } from "../../../src/core/json.ts";
-import { at, listAt, textAt } from "../../../src/core/json.ts";
+import type { Json } from "../../../src/core/json/json.ts";
+import { at, listAt, textAt } from "../../../src/core/json/json.ts";
 import { shortcuts } from "../../../src/integrations/slack/receive/decode.ts";
 import { botScopes, events, methods } from "../../../src/integrations/slack/scopes.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
-import { message } from "../../../src/core/message.ts";
+import { message } from "../../../src/core/messages/message.ts";
 import type { OutboxReads } from "../../../src/core/ports/store.ts";
 import { type Reached, reachSlack } from "../../../src/integrations/slack/connect.ts";
 import { makePace } from "../../../src/integrations/slack/outbox/pace.ts";

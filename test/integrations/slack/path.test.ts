@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { parseRequestId } from "../../../src/core/ids.ts";
-import { message } from "../../../src/core/message.ts";
+import { message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { ANA, BEN, fakeSurface, slackBench } from "../../support/slack-bench.ts";
 

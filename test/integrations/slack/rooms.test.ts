@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { message } from "../../../src/core/message.ts";
+import { message } from "../../../src/core/messages/message.ts";
 import type { ChatEvent } from "../../../src/core/ports/rooms.ts";
 import type { Reply, Surface } from "../../../src/core/ports/surface.ts";
 import { ANA, BEN, drawing, fakeSurface, slackBench } from "../../support/slack-bench.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { waitingFor } from "../../../src/core/waiting.ts";
+import { waitingFor } from "../../../src/core/async/waiting.ts";
 import { namingSlowSources } from "../../../src/integrations/slack/receive/still-waiting.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 

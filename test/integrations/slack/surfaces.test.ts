@@ -1,7 +1,7 @@
 // Every surface on the local Slack: messages, threads, files, shortcuts, forms, App Home, changed posts, and faults.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { message } from "../../../src/core/message.ts";
+import { message } from "../../../src/core/messages/message.ts";
 import type { Form, Reply, Surface } from "../../../src/core/ports/surface.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import {

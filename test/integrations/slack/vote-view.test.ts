@@ -1,7 +1,7 @@
 // An approval form that holds its diff: whole, within Slack's limits, and with the vote on its last page only.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { message } from "../../../src/core/message.ts";
+import { message } from "../../../src/core/messages/message.ts";
 import { checkView } from "../../../src/integrations/slack/render/check.ts";
 import { voteView } from "../../../src/integrations/slack/render/vote-view.ts";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { canonicalJson } from "../../../src/core/digest.ts";
-import type { Json } from "../../../src/core/json.ts";
+import { canonicalJson } from "../../../src/core/json/digest.ts";
+import type { Json } from "../../../src/core/json/json.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { defaultLimits } from "../../../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../../../src/integrations/yaml/parse.ts";

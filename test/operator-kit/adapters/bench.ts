@@ -1,7 +1,7 @@
 // Each adapter with each of its sign-ins, opened on its stand-in. Every address is the stand-in's.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
-import type { JsonObject } from "../../../src/core/json.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import { azureDataFactory } from "../../../src/operator-kit/adapters/azure-data-factory/index.ts";
 import type { PlatformAdapter } from "../../../src/operator-kit/adapters/common/define.ts";
 import { databricks } from "../../../src/operator-kit/adapters/databricks/index.ts";

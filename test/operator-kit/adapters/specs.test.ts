@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { parse } from "yaml";
 import { linearRegExp } from "../../../src/config/linear-reg-exp.ts";
-import { type JsonObject, mapAt, textAt } from "../../../src/core/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { adapters } from "../../../src/operator-kit/adapters/index.ts";
 import { azure, benchOf, databricksByToken, hightouchByKey, type Subject, told } from "./bench.ts";
 import { guidOf } from "./stand-ins/stand-in.ts";

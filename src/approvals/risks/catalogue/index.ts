@@ -1,5 +1,5 @@
 // What the kinds of widely used controllers mean, looked up by group and kind.
-import type { Kind } from "../../../core/kube.ts";
+import type { Kind } from "../../../core/kube/kube.ts";
 import type { Controller, Effect } from "./controller.ts";
 import { deliveryControllers } from "./delivery.ts";
 import { guardControllers } from "./guards.ts";

@@ -1,13 +1,13 @@
 // Nodes against what their pods request and may use, and workloads against their own requests and limits.
-import type { Check, Verdict } from "../../../core/check.ts";
-import { at, type Json, listAt, textAt } from "../../../core/json.ts";
+import type { Check, Verdict } from "../../../core/verbs/check.ts";
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
-import type { Live } from "../../parts/live.ts";
-import { flagsOf, type InCluster, inClusters, inTurns } from "../parts/in-clusters.ts";
-import { describeMend, shortName, titleOf } from "../parts/mends.ts";
-import { mendOfNode, missingSettings, nearLimit, ownerOf, type Used } from "../parts/resource-mends.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { flagsOf, type InCluster, inClusters, inTurns } from "../../../kubernetes/live/in-clusters.ts";
+import { describeMend, shortName, titleOf } from "../findings/mends.ts";
+import { mendOfNode, missingSettings, nearLimit, ownerOf, type Used } from "../findings/resource-mends.ts";
 
 const fullFrom = 0.9;
 const overcommittedFrom = 1.5;

@@ -1,6 +1,6 @@
 // Temporary access that does not end, lasts long, or piles up with one person.
-import type { Grant } from "../../../core/access.ts";
-import type { Check, Checking, Problem } from "../../../core/check.ts";
+import type { Grant } from "../../../core/records/access.ts";
+import type { Check, Checking, Problem } from "../../../core/verbs/check.ts";
 
 const most = 5_000;
 const dayMs = 86_400_000;

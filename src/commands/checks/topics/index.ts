@@ -1,6 +1,6 @@
 // The list of routine checks, in the order in which a digest shows their findings.
 
-import type { Check } from "../../../core/check.ts";
+import type { Check } from "../../../core/verbs/check.ts";
 import { systems } from "../../../integrations/index.ts";
 import { backups } from "./backups.ts";
 import { capacity } from "./capacity.ts";

@@ -1,10 +1,10 @@
 // The gates of datasets, as `quality` judges them.
-import type { Check, Verdict } from "../../../core/check.ts";
-import { fullName, typedName } from "../../../core/kube.ts";
+import type { Check, Verdict } from "../../../core/verbs/check.ts";
+import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { findDatasets, type Standing } from "../../quality/parts/find.ts";
-import { inClusters } from "../parts/in-clusters.ts";
-import { shortName } from "../parts/mends.ts";
+import { findDatasets, type Standing } from "../../../features/quality/model/find.ts";
+import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
+import { shortName } from "../findings/mends.ts";
 
 export const quality: Check = {
   name: "quality",

@@ -1,15 +1,15 @@
 // Lines in the plots of a verb's answer for what changed its target: releases, and requests that were carried out.
-import type { AnyAction } from "../../../core/action.ts";
-import type { ObjectRef } from "../../../core/kube.ts";
-import type { Attachment, Message } from "../../../core/message.ts";
-import type { Target } from "../../../core/params.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Attachment, Message } from "../../../core/messages/message.ts";
+import type { Target } from "../../../core/verbs/params.ts";
 import type { Person } from "../../../core/person.ts";
-import type { Picture } from "../../../core/picture.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { firstRevisionOf } from "../../../kubernetes/history.ts";
-import { readLive } from "../../parts/live.ts";
-import { listRevisions } from "../parts/revisions.ts";
+import { readLive } from "../../../kubernetes/live/live.ts";
+import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { ownChanges } from "./own.ts";
 
 const needs = ["clusters", "requests", "policy", "clock"] as const;

@@ -1,12 +1,12 @@
 // Recent changes for people: a line each, what the bot did once, and what can't be known.
 
-import { fieldManager } from "../../../core/kube.ts";
-import { bold, code, type Message, message, type Part, type Piece, type Text, time } from "../../../core/message.ts";
-import { durationWord } from "../../../core/params.ts";
+import { fieldManager } from "../../../core/kube/kube.ts";
+import { bold, code, type Message, message, type Part, type Piece, type Text, time } from "../../../core/messages/message.ts";
+import { durationWord } from "../../../core/verbs/params.ts";
 import type { RecentChange } from "../../../core/ports/recent-changes.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import { visible } from "../../../core/visible.ts";
-import { askerText, stateOf } from "../../render/request.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { askerText, stateOf } from "../../../changes/render/request.ts";
 import type { Facts } from "../changes.ts";
 import type { OwnChange } from "./own.ts";
 import { deedText } from "./words.ts";

@@ -1,6 +1,6 @@
 // What happened to an object, in a few words after its name.
 import type { RecentChange } from "../../../core/ports/recent-changes.ts";
-import { visible } from "../../../core/visible.ts";
+import { visible } from "../../../core/text/visible.ts";
 
 type Words = Pick<RecentChange, "kind" | "what" | "from" | "to">;
 

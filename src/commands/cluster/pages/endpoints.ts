@@ -1,7 +1,7 @@
 // Which addresses answer for a service: EndpointSlices, and the older Endpoints.
-import { at, type Json, listAt, numberAt, textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import { counted, type Found, fieldsPart } from "./related.ts";
 
 export interface Endpoint {

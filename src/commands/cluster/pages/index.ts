@@ -1,6 +1,6 @@
 // Kinds that have a page of their own; of all others the object itself is shown.
-import { apiVersionOf, type KubeObject, type ObjectRef } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { apiVersionOf, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { endpointsParts } from "./endpoints.ts";
 import { ingressPage } from "./ingress.ts";

@@ -1,7 +1,7 @@
 // An ingress on a phone: what is reached under which address, and whether anything answers there.
-import { at, type Json, listAt, textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { readyOf } from "./endpoints.ts";
 import { type Found, fieldsPart, related } from "./related.ts";

@@ -1,7 +1,7 @@
 // A network policy in sentences: whom it is about, who may reach them, and what they may reach.
-import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 import { type Found, podsText, related } from "./related.ts";

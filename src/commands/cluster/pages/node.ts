@@ -1,7 +1,7 @@
 // A node on a phone: whether it works, what it takes, and how full it is.
-import { at, listAt, mapAt, textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";

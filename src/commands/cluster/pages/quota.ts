@@ -1,7 +1,7 @@
 // A resource quota on a phone: what is nearly used up comes first.
-import { at, listAt, mapAt, textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
 import { percent } from "./node.ts";
 import { fieldsPart } from "./related.ts";

@@ -1,7 +1,7 @@
 // Objects that a page tells of besides its own, as far as the asker may read them.
-import { textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part, Text } from "../../../core/message.ts";
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part, Text } from "../../../core/messages/message.ts";
 import type { Cluster, ListQuery } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 

@@ -1,7 +1,7 @@
 // A service on a phone: whether anything answers, which pods it chooses, and how it is reached.
-import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json.ts";
-import type { KubeObject } from "../../../core/kube.ts";
-import type { Part } from "../../../core/message.ts";
+import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 import { endpointRows, endpointsIn, readyOf } from "./endpoints.ts";

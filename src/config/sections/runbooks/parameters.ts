@@ -1,9 +1,9 @@
 // A runbook's `parameters`: a JSON Schema for each.
-import { type Json, mapAt } from "../../../core/json.ts";
-import type { Parameter, ParameterValue } from "../../../core/runbook.ts";
-import * as s from "../../../core/settings.ts";
-import { templateWords } from "../../../runbooks/fill.ts";
-import { whyNoPattern, whyWrong } from "../../../runbooks/parameter.ts";
+import { type Json, mapAt } from "../../../core/json/json.ts";
+import type { Parameter, ParameterValue } from "../../../core/runbooks/runbook.ts";
+import * as s from "../../../core/config/settings.ts";
+import { templateWords } from "../../../core/runbooks/fill.ts";
+import { whyNoPattern, whyWrong } from "../../../core/runbooks/parameter.ts";
 import { within } from "../../checks.ts";
 import { shown } from "../../problem.ts";
 

@@ -1,6 +1,6 @@
 // What is wrong anywhere in a runbook, also in the objects that no schema of ours describes.
-import { at, isJsonObject, type Json, mapAt } from "../../../core/json.ts";
-import { ownValues, placeholdersIn } from "../../../runbooks/fill.ts";
+import { at, isJsonObject, type Json, mapAt } from "../../../core/json/json.ts";
+import { ownValues, placeholdersIn } from "../../../core/runbooks/fill.ts";
 import type { Path, Problem } from "../../problem.ts";
 import { unlessKnown } from "../../suggestion.ts";
 

@@ -1,5 +1,5 @@
 // Runs in the stand-in of DataOS. They move on each time somebody looks, so that no test waits for a clock.
-import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json.ts";
+import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { replicasPath } from "../resource.ts";
 import { failedLog } from "./seed.ts";
 

@@ -1,5 +1,5 @@
 // What the stand-in of DataOS holds at first: a nightly workflow that failed, one that runs, one that is paused, and a small cluster.
-import type { JsonObject } from "../../../core/json.ts";
+import type { JsonObject } from "../../../core/json/json.ts";
 
 const job = (name: string, title: string, dependencies: readonly string[] = []): JsonObject => ({
   ...{ name, title, ...(dependencies.length > 0 && { dependencies }) },

@@ -1,5 +1,5 @@
 // Stands in for Poros and Heimdall, at the endpoints that docs/integrations/dataos.md lists. It keeps resources and runs them.
-import { at, isJsonObject, type JsonObject, textAt } from "../../../core/json.ts";
+import { at, isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../../system/stand-in.ts";
 import { hasWorkspace, isName, refText, types } from "../ref.ts";
 import { dataosStandIn } from "../stand-in.ts";

@@ -1,7 +1,7 @@
 // `dataos get` and `dataos details`: resources in the columns of dataos-ctl, and one as YAML.
-import { type JsonObject, listAt } from "../../../core/json.ts";
-import { code, type Message, message, type Part } from "../../../core/message.ts";
-import { flag, onOff } from "../../../core/params.ts";
+import { type JsonObject, listAt } from "../../../core/json/json.ts";
+import { code, type Message, message, type Part } from "../../../core/messages/message.ts";
+import { flag, onOff } from "../../../core/verbs/params.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { listResources, readResource } from "../poros.ts";

@@ -1,7 +1,7 @@
 // `dataos scale`: the replicas of a query cluster.
-import { type JsonObject, mapAt, numberAt } from "../../../core/json.ts";
-import { flagOf, wholeNumber } from "../../../core/params.ts";
-import { costLines, costOfPods, type Requested } from "../../../core/prices.ts";
+import { type JsonObject, mapAt, numberAt } from "../../../core/json/json.ts";
+import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
+import { costLines, costOfPods, type Requested } from "../../../core/config/prices.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { scalingCronsOf } from "../cron.ts";

@@ -1,7 +1,7 @@
 // `dataos scaling`: one scaling cron of a cluster is added, changed or removed.
-import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json.ts";
-import { onOff } from "../../../core/params.ts";
-import type { Undo } from "../../../core/plan.ts";
+import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { onOff } from "../../../core/verbs/params.ts";
+import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { cronParam, nextText, scalingCronsOf, scalingPath, zoneIn, zoneParam } from "../cron.ts";
 import { replicasText } from "../follow.ts";

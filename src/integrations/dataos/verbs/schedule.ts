@@ -1,5 +1,5 @@
 // `dataos schedule`: when DataOS runs a workflow.
-import { mapAt, textAt } from "../../../core/json.ts";
+import { mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { cronParam, nextText, scheduleOf, schedulePath, zoneIn, zoneParam } from "../cron.ts";
 import { refArgs, refFlags, refParams, refWords } from "../ref.ts";

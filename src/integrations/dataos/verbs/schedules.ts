@@ -1,6 +1,6 @@
 // `dataos schedules`: what DataOS does by itself in a workspace, and when next.
-import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json.ts";
-import { code, message, type Part } from "../../../core/message.ts";
+import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import { code, message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
 import { listResources } from "../poros.ts";

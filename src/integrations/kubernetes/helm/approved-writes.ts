@@ -1,9 +1,9 @@
 // Lets only approved writes of Helm through. Helm stores a revision before it applies it, so that write is where both are compared.
 
-import { accessOfRead } from "../../../core/call-access.ts";
-import { isPending, type ReleaseChange, releaseSecretName, revisionAfter } from "../../../core/helm.ts";
-import { type JsonObject, mapAt, textAt } from "../../../core/json.ts";
-import { type Locator, requestAnnotation } from "../../../core/kube.ts";
+import { accessOfRead } from "../../../core/kube/call-access.ts";
+import { isPending, type ReleaseChange, releaseSecretName, revisionAfter } from "../../../core/records/helm.ts";
+import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import { type Locator, requestAnnotation } from "../../../core/kube/kube.ts";
 import type { HelmRun } from "../../../core/ports/helm.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";

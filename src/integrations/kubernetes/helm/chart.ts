@@ -1,5 +1,5 @@
 // The chart that a release stores, as files that Helm can load again.
-import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { parsed } from "../request.ts";
 

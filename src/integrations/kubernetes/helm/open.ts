@@ -6,13 +6,13 @@ import {
   releaseWords,
   revisionAfter,
   type SetValues,
-} from "../../../core/helm.ts";
-import { type JsonObject, mapAt } from "../../../core/json.ts";
+} from "../../../core/records/helm.ts";
+import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
-import { jsonLimits, tryJson } from "../../../core/read-json.ts";
+import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { redact } from "../../../core/secrets.ts";
-import { ownTurn } from "../../../core/turns.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { ownTurn } from "../../../core/async/turns.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { accessOfRead } from "../../../core/call-access.ts";
+import { accessOfRead } from "../../../core/kube/call-access.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import type { Ask } from "../request.ts";

@@ -1,5 +1,5 @@
 // Compares a render of unchanged values with the stored release.
-import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json.ts";
+import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 
 /** The templates that render differently. Their contents may hold secrets, so only names are given. */
 export function changedTemplates(stored: JsonObject, rendered: JsonObject): readonly string[] {

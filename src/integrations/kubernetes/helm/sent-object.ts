@@ -1,7 +1,7 @@
 // The object in a call of Helm. client-go sends release Secrets as protobuf (k8s.io/api core/v1/generated.proto), and all else as JSON.
 
-import { type JsonObject, mapAt } from "../../../core/json.ts";
-import { jsonLimits } from "../../../core/read-json.ts";
+import { type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { jsonLimits } from "../../../core/json/read-json.ts";
 import { parsed } from "../request.ts";
 import type { HelmWrite } from "./proxy.ts";
 

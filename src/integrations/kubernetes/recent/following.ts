@@ -1,6 +1,6 @@
 // Follows one collection by its watch and tells the log what changed; of each object a few words are kept to compare with.
-import type { JsonObject } from "../../../core/json.ts";
-import { textAt } from "../../../core/json.ts";
+import type { JsonObject } from "../../../core/json/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import type { Deed, RecentChange } from "../../../core/ports/recent-changes.ts";
 import { lastWritten, ownerOf, writerSince } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";

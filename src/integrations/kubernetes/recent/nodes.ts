@@ -1,5 +1,5 @@
 // What changes in nodes: they come and go, are cordoned, and lose touch.
-import { at, type JsonObject, listAt, textAt } from "../../../core/json.ts";
+import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
 import type { Followed, Kept, Told } from "./following.ts";

@@ -1,5 +1,5 @@
 // The recent changes of one cluster: what the watches of this run saw, on top of what an earlier one kept.
-import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../../core/json.ts";
+import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type ChangesQuery, deeds, type RecentChange, type SeenChanges } from "../../../core/ports/recent-changes.ts";
 import { ChangeLog } from "./change-log.ts";
 import { type Followed, type Following, follow, type Kept } from "./following.ts";

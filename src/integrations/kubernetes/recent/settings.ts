@@ -1,5 +1,5 @@
 // What changes in ConfigMaps and Secrets, by their metadata alone; Helm keeps its releases in them.
-import { type JsonObject, mapAt, textAt } from "../../../core/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
 import type { Followed, Kept, Told } from "./following.ts";
 

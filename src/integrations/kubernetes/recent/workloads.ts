@@ -1,6 +1,6 @@
 // What changes in workloads: images, the rest of their pods' template, replicas, pauses. Status is none of it.
 import { createHash } from "node:crypto";
-import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json.ts";
+import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
 import type { Followed, Kept, Told } from "./following.ts";

@@ -1,7 +1,7 @@
 // Access tokens that only the provider can read: it is asked (RFC 7662), and its answer kept for half a minute.
 import { createHash } from "node:crypto";
 import { ResponseBodyError, tokenIntrospection } from "openid-client";
-import type { JsonObject } from "../../../core/json.ts";
+import type { JsonObject } from "../../../core/json/json.ts";
 import { CallError } from "../call.ts";
 import { configurationOf } from "../request.ts";
 import { invalid, type NotTaken, type Vouched } from "./claims.ts";

@@ -1,8 +1,8 @@
 // Access tokens that are JWTs: held against the provider's published keys, which are asked for sparingly.
 
 import { compactVerify, createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet } from "jose";
-import type { JsonObject } from "../../../core/json.ts";
-import { tryJson } from "../../../core/read-json.ts";
+import type { JsonObject } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
 import { CallError } from "../call.ts";
 import { keysKeptMs } from "../keys.ts";
 import { signingAlgorithms } from "../settings.ts";

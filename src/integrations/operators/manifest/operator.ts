@@ -1,9 +1,9 @@
 // An operator's manifest, checked down to its schemas.
 
-import { digestOf } from "../../../core/digest.ts";
-import { isJsonObject, type JsonObject } from "../../../core/json.ts";
+import { digestOf } from "../../../core/json/digest.ts";
+import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
-import { readJson } from "../../../core/read-json.ts";
+import { readJson } from "../../../core/json/read-json.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Registered } from "../registry.ts";
 import type { Fault } from "../schema/vet.ts";

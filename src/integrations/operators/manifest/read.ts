@@ -1,6 +1,6 @@
 // One manifest in DataOS's form: what operators and resources have in common.
-import type { JsonObject } from "../../../core/json.ts";
-import { oneLine } from "../../../core/one-line.ts";
+import type { JsonObject } from "../../../core/json/json.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { credentialIn, loadValidation, refusalFor } from "./faults.ts";

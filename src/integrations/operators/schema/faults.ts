@@ -1,6 +1,6 @@
 // Ajv's errors in words, each with its path.
 import type { ErrorObject } from "ajv";
-import { at, type Json } from "../../../core/json.ts";
+import { at, type Json } from "../../../core/json/json.ts";
 import type { Fault, Path } from "./vet.ts";
 
 const types: Readonly<Record<string, string>> = {

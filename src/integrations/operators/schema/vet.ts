@@ -1,6 +1,6 @@
 // What a stranger's schema may hold beyond being valid: known keywords, local references, RE2 patterns, a bounded size.
 
-import { at, isJsonObject, type Json, type JsonObject } from "../../../core/json.ts";
+import { at, isJsonObject, type Json, type JsonObject } from "../../../core/json/json.ts";
 import type { PatternBudget } from "./patterns.ts";
 
 export type Path = readonly (string | number)[];

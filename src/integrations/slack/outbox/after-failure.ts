@@ -1,5 +1,5 @@
 // Decides whether a message that Slack did not take is retried or dropped.
-import type { OutboxRow } from "../../../core/outbox.ts";
+import type { OutboxRow } from "../../../core/records/outbox.ts";
 import type { Reached } from "../connect.ts";
 import { type Failure, failureOf, isOutage } from "../failure.ts";
 

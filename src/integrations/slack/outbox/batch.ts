@@ -1,6 +1,6 @@
 // What to send next from the rows that are due: each line in order, one thing at a time, newest of a living message.
-import type { Message, Part } from "../../../core/message.ts";
-import type { OutboxRow } from "../../../core/outbox.ts";
+import type { Message, Part } from "../../../core/messages/message.ts";
+import type { OutboxRow } from "../../../core/records/outbox.ts";
 
 /** One thing to send: a row, with the rows that it stands for besides itself. */
 export interface Sending {

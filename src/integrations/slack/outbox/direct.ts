@@ -1,5 +1,5 @@
 // A post past the outbox, for the one thing that cannot wait for the store: that the store is away.
-import type { Message } from "../../../core/message.ts";
+import type { Message } from "../../../core/messages/message.ts";
 import type { Reached } from "../connect.ts";
 import { passMessage } from "../gate.ts";
 import { messageAs, startOfCommands } from "../own-command.ts";

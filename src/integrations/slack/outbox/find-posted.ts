@@ -1,5 +1,5 @@
 // Looks in a conversation for what an earlier try may have posted there: history is read newest page first.
-import { textAt } from "../../../core/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import type { Api } from "../clients.ts";
 import type { Home } from "../home.ts";
 import { findMarked, type Mark, type Marked } from "./metadata.ts";

@@ -1,5 +1,5 @@
 // Where messages stand, as the one process that sends them has it in mind: a thread and a card are asked for often.
-import type { SentMessage } from "../../../core/outbox.ts";
+import type { SentMessage } from "../../../core/records/outbox.ts";
 
 const mostKeys = 1_000;
 

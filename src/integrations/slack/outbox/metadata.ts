@@ -1,6 +1,6 @@
 // The mark in Slack's message metadata by which a message of ours is found again after a lost reply.
-import type { Json } from "../../../core/json.ts";
-import { listAt, numberAt, textAt } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Home } from "../home.ts";
 
 const eventType = "countersign";

@@ -1,8 +1,8 @@
 // One sending: posted, updated or shown to one person; looked up first when an earlier try may have arrived.
 
-import { textAt } from "../../../core/json.ts";
-import type { Message } from "../../../core/message.ts";
-import type { OutboxListener, SentMessage } from "../../../core/outbox.ts";
+import { textAt } from "../../../core/json/json.ts";
+import type { Message } from "../../../core/messages/message.ts";
+import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { Reached } from "../connect.ts";
 import { failureOf } from "../failure.ts";

@@ -1,7 +1,7 @@
 // Shares the files of an outbox message. A file that Slack refuses is reported, and does not hold up its message.
-import { listAt, textAt } from "../../../core/json.ts";
-import type { Attachment } from "../../../core/message.ts";
-import type { OutboxListener, OutboxRow } from "../../../core/outbox.ts";
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { Attachment } from "../../../core/messages/message.ts";
+import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
 import type { Reached } from "../connect.ts";
 import { failureOf, failureText, isOutage } from "../failure.ts";
 import { shareFile, uploadOf } from "../files.ts";

@@ -1,5 +1,5 @@
 // What is under way to Slack and what rests: who may begin now, so that order is kept within a line and nobody asks in vain.
-import type { OutboxRow } from "../../../core/outbox.ts";
+import type { OutboxRow } from "../../../core/records/outbox.ts";
 import { gatheredAt, lineOf, nextSendings, type Sending } from "./batch.ts";
 
 /** Of one channel; more would only wait for its pace. */

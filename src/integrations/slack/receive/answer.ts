@@ -1,6 +1,6 @@
 // A reply on its way to the person who asked: by response_url, as an ephemeral message, in the channel, or as a modal.
 import type { ModalView } from "@slack/types";
-import type { Message } from "../../../core/message.ts";
+import type { Message } from "../../../core/messages/message.ts";
 import type { Origin, Reply } from "../../../core/ports/surface.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { failureOf, failureText } from "../failure.ts";

@@ -1,7 +1,7 @@
 // Events: messages that are commands, mentions, App Home, and posts of ours that somebody changed.
 
-import type { Json } from "../../../core/json.ts";
-import { at, listAt, textAt } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import type { Home } from "../home.ts";
 import { chatMessage } from "./chat-message.ts";

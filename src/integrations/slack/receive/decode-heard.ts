@@ -1,5 +1,5 @@
 // Events for an incident's timeline: people join and leave, and they mark, edit and delete messages.
-import { at, type Json, numberAt, textAt } from "../../../core/json.ts";
+import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ChatEvent } from "../../../core/ports/rooms.ts";
 import type { Home } from "../home.ts";
 import { chatMessage } from "./chat-message.ts";

@@ -1,6 +1,6 @@
 // Text and files of a message: what its author typed, as Slack's rich text or its escaped text tells it.
-import type { Json } from "../../../core/json.ts";
-import { at, listAt, numberAt, textAt } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { FileRef, SourceMessage } from "./incoming.ts";
 
 export function sourceMessage(message: Json): SourceMessage {

@@ -1,7 +1,7 @@
 // Slack's payloads, whichever way they came, as what they mean; pure, and strict about who may speak.
 
-import type { Json } from "../../../core/json.ts";
-import { at, isJsonObject, listAt, textAt } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { SlackAccount } from "../../../core/person.ts";
 import type { Home } from "../home.ts";
 import { actionOf } from "../render/controls.ts";

@@ -1,6 +1,6 @@
 // The files that an answer names: sent after it, and where Slack takes none, their text in parts.
 
-import type { Attachment } from "../../../core/message.ts";
+import type { Attachment } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { type FilePlace, shareFileOnce, uploadOf } from "../files.ts";

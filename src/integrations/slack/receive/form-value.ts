@@ -1,5 +1,5 @@
 // A form's value as a word of a command. It mirrors how commands are read: src/dispatch/parse/words.ts.
-import { escapedText } from "../../../core/command-text.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
 
 /** Curly quotes count: a command's are made straight before its words are split. */
 const quotes = [

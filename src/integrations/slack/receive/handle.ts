@@ -1,6 +1,6 @@
 // Everything that comes in from Slack, by either way: acknowledged first, handled once, answered after.
 
-import type { Json } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { ackBody, answer } from "./answer.ts";

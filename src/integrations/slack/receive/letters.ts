@@ -1,6 +1,6 @@
 // The words of a message reduced to letters and digits, to compare what was sent with what stands there.
-import type { Json } from "../../../core/json.ts";
-import { at } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { at } from "../../../core/json/json.ts";
 
 /** Slack returns emoji as `:name:` (docs.slack.dev/messaging/formatting-message-text). Some hold a letter or a digit: ℹ, 1️⃣. */
 const emoji =

@@ -1,5 +1,5 @@
 // Says that a plot could not be drawn, in the place where an answer has promised it.
-import { type Attachment, message } from "../../../core/message.ts";
+import { type Attachment, message } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import type { FilePlace } from "../files.ts";
 import { passMessage } from "../gate.ts";

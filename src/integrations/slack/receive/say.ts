@@ -1,5 +1,5 @@
 // How an answer reaches people: its asker alone, by the first way that Slack takes, or everybody in the conversation.
-import { code, type Message, type Span, type Text } from "../../../core/message.ts";
+import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { passMessage } from "../gate.ts";

@@ -1,6 +1,6 @@
 // Submitted forms: the answer comes within Slack's three seconds in the form itself, or the form says that it is under way.
 import type { ModalView } from "@slack/types";
-import { message } from "../../../core/message.ts";
+import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { authorsOf, readFile } from "../files.ts";

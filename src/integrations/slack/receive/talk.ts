@@ -1,5 +1,5 @@
 // What every handler of incoming things is handed.
-import type { Picture } from "../../../core/picture.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import type { Surface } from "../../../core/ports/surface.ts";

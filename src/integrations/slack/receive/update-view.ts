@@ -1,6 +1,6 @@
 // Replaces what an open form shows, for an answer that comes after the acknowledgement.
 import type { ModalView } from "@slack/types";
-import { message } from "../../../core/message.ts";
+import { message } from "../../../core/messages/message.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { insist } from "../insist.ts";
 import { patienceOf } from "../post.ts";

@@ -1,6 +1,6 @@
 // Parts of a message as Slack blocks; text parts that follow each other share one rich text block.
 import type { KnownBlock, RichTextBlock, RichTextBlockElement, RichTextElement } from "@slack/types";
-import type { Part, Piece } from "../../../core/message.ts";
+import type { Part, Piece } from "../../../core/messages/message.ts";
 import { buttonBlocks, menuBlocks } from "./controls.ts";
 import { icons } from "./icons.ts";
 import { limits } from "./limits.ts";

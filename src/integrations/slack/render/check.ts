@@ -1,7 +1,7 @@
 // Our own check of messages and views before every send: Slack's limits, so that Slack never has to refuse.
 import type { HomeView, KnownBlock, ModalView } from "@slack/types";
-import type { Json } from "../../../core/json.ts";
-import { at, listAt, mapAt, textAt } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { limits } from "./limits.ts";
 import { sizeOf } from "./size.ts";
 

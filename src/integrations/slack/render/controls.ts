@@ -1,6 +1,6 @@
 // Buttons and menus as blocks; the action id names the route and the place, so that ids are unique in a message.
 import type { ActionsBlock, KnownBlock, Button as SlackButton } from "@slack/types";
-import type { Button, Part } from "../../../core/message.ts";
+import type { Button, Part } from "../../../core/messages/message.ts";
 import { limits } from "./limits.ts";
 import { visibleLine } from "./visible.ts";
 

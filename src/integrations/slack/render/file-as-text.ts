@@ -1,5 +1,5 @@
 // The text of a file as messages, for where Slack refuses the file.
-import { type Attachment, type Message, message } from "../../../core/message.ts";
+import { type Attachment, type Message, message } from "../../../core/messages/message.ts";
 import { fit, messageRoom } from "./fit.ts";
 
 /** Slack takes one message a second and channel; more than this many nobody reads there. */

@@ -1,6 +1,6 @@
 // Lays files out as pages of a modal, within Slack's limits. No character is left out.
 import type { KnownBlock } from "@slack/types";
-import type { Attachment } from "../../../core/message.ts";
+import type { Attachment } from "../../../core/messages/message.ts";
 import { renderParts } from "./blocks.ts";
 import { limits } from "./limits.ts";
 import { sizeOf } from "./size.ts";

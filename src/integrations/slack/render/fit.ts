@@ -1,6 +1,6 @@
 // A message made to fit: what does not fit becomes a file and the message says so; risk facts and buttons stay.
 import type { KnownBlock } from "@slack/types";
-import type { Attachment, Message, Part } from "../../../core/message.ts";
+import type { Attachment, Message, Part } from "../../../core/messages/message.ts";
 import { type Place, renderParts } from "./blocks.ts";
 import { fallbackText } from "./fallback.ts";
 import { limits } from "./limits.ts";

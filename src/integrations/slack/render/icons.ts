@@ -1,5 +1,5 @@
 // What each icon looks like in Slack.
-import type { Icon } from "../../../core/message.ts";
+import type { Icon } from "../../../core/messages/message.ts";
 
 export const icons: Readonly<Record<Icon, string>> = {
   ok: "✅",

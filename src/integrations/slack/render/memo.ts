@@ -1,10 +1,10 @@
 // What a modal carries to its submission in private_metadata: written and read back strictly, believed for routing only.
 
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
-import type { Json } from "../../../core/json.ts";
-import { at, numberAt, textAt } from "../../../core/json.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type FieldKind, type Form, fieldKinds } from "../../../core/ports/surface.ts";
-import { tryJson } from "../../../core/read-json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
 import { limits } from "./limits.ts";
 
 export interface VoteMemo {

@@ -1,7 +1,7 @@
 // A part that moves into a file: what stays in the message, what the file holds, and the line that says so.
-import { digestOfText, shortDigest } from "../../../core/digest.ts";
-import type { Attachment, Part } from "../../../core/message.ts";
-import { plainText } from "../../../core/plain-text.ts";
+import { digestOfText, shortDigest } from "../../../core/json/digest.ts";
+import type { Attachment, Part } from "../../../core/messages/message.ts";
+import { plainText } from "../../../core/messages/plain-text.ts";
 import { tableText } from "./table.ts";
 
 /** Where the reader finds the file. */

@@ -1,7 +1,7 @@
 // A refusal as a message: what is wrong, what to do instead, and the choices that would be right.
-import { sentence } from "../../../core/command-text.ts";
-import type { Message, Part } from "../../../core/message.ts";
-import { message } from "../../../core/message.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import type { Message, Part } from "../../../core/messages/message.ts";
+import { message } from "../../../core/messages/message.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
 export function refusalMessage(refusal: Refusal): Message {

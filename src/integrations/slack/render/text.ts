@@ -1,7 +1,7 @@
 // Inline text as rich text elements and as elements of a context block; markup comes from our spans only.
 import type { MrkdwnElement, PlainTextElement, RichTextElement } from "@slack/types";
-import type { Span, Text } from "../../../core/message.ts";
-import { plainTime } from "../../../core/plain-text.ts";
+import type { Span, Text } from "../../../core/messages/message.ts";
+import { plainTime } from "../../../core/messages/plain-text.ts";
 import { limits } from "./limits.ts";
 import { linkUrl } from "./link.ts";
 

@@ -1,6 +1,6 @@
 // Modals and the App Home: forms, answers and refusals; what does not fit is said, never cut.
 import type { ContextBlock, HomeView, InputBlock, KnownBlock, ModalView } from "@slack/types";
-import type { Message } from "../../../core/message.ts";
+import type { Message } from "../../../core/messages/message.ts";
 import type { Form, FormField } from "../../../core/ports/surface.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { passMessage } from "../gate.ts";

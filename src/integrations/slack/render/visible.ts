@@ -1,6 +1,6 @@
 // Characters that cannot be seen, or that reorder what is seen, are written as escapes (CVE-2021-42574, CVE-2021-25743).
 
-import { neededJoiner } from "../../../core/joiners.ts";
+import { neededJoiner } from "../../../core/text/joiners.ts";
 
 /**
  * All of Unicode's "other" characters (controls, formats such as zero-width and bidirectional ones, surrogates without a

@@ -1,6 +1,6 @@
 // Calls to Slack for incident channels. None of them sleeps or repeats itself: the caller's job does that.
 import { WebAPIPlatformError } from "@slack/web-api";
-import { type Json, type JsonObject, listAt, textAt } from "../../../core/json.ts";
+import { type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { TryLater } from "../../../core/ports/rooms.ts";
 import type { Api } from "../clients.ts";

@@ -1,5 +1,5 @@
 // A channel's own canvas, written and read as Markdown.
-import { at, listAt, textAt } from "../../../core/json.ts";
+import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { pass } from "../gate.ts";
 import type { Calls } from "./calls.ts";
 

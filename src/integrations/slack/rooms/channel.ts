@@ -1,5 +1,5 @@
 // An incident's channel and its members. Slack has no idempotency keys, so a repeated call looks at what is there.
-import { at, listAt, numberAt, textAt } from "../../../core/json.ts";
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type Rooms, TryLater } from "../../../core/ports/rooms.ts";
 import type { Calls } from "./calls.ts";
 

@@ -1,7 +1,7 @@
 // The top of an incident's channel: topic, pins and bookmarks.
-import { listAt, textAt } from "../../../core/json.ts";
+import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Bookmark } from "../../../core/ports/rooms.ts";
-import { redact } from "../../../core/secrets.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
 import { pass } from "../gate.ts";
 import { unescapeText } from "../receive/decode-message.ts";
 import { shorten } from "../render/controls.ts";

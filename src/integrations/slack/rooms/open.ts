@@ -1,5 +1,5 @@
 // The channels of incidents, in Slack.
-import { listAt, textAt } from "../../../core/json.ts";
+import { listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage, Rooms } from "../../../core/ports/rooms.ts";
 import type { Reached } from "../connect.ts";
 import { chatMessage } from "../receive/chat-message.ts";

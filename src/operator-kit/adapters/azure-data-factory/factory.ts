@@ -1,5 +1,5 @@
 // One factory's part of Azure Resource Manager: its paths, and its two lists of runs.
-import { type JsonObject, textAt } from "../../../core/json.ts";
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { JsonAsk } from "../../../integrations/https/json.ts";
 import type { Call } from "../../operator.ts";
 import { allOf } from "../common/pages.ts";

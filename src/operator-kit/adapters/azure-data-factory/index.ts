@@ -1,5 +1,5 @@
 // The operator for pipeline runs of Azure Data Factory. Source: its REST API, version 2018-06-01.
-import { textAt } from "../../../core/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
 import { defineAdapter } from "../common/define.ts";
 import { askOf } from "../common/platform.ts";

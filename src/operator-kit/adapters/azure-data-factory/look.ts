@@ -1,5 +1,5 @@
 // Where a pipeline run stands. An ended run is judged by its activities too.
-import { at, type Json, numberAt, textAt } from "../../../core/json.ts";
+import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
 import { type Factory, runPath, title } from "./factory.ts";

@@ -1,5 +1,5 @@
 // What a resource says about a pipeline run. The keys are those of DataOS's operator, the patterns Azure's.
-import { type JsonObject, mapAt } from "../../../core/json.ts";
+import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { specSchemaOf } from "../common/define.ts";
 import { guid } from "./factory.ts";
 

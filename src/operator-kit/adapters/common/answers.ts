@@ -1,6 +1,6 @@
 // What adapters answer, with the platform's words made safe to show.
-import type { Json } from "../../../core/json.ts";
-import { oneLine } from "../../../core/one-line.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import type { Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
 
 export interface Started {

@@ -1,5 +1,5 @@
 // OAuth's client credentials grant (RFC 6749, section 4.4), as Entra ID and Databricks offer it.
-import { at, textAt } from "../../../core/json.ts";
+import { at, textAt } from "../../../core/json/json.ts";
 import { call } from "../../../integrations/https/get.ts";
 import type { Refused } from "../../operator.ts";
 import { refused } from "./answers.ts";

@@ -1,5 +1,5 @@
 // Makes an adapter from a platform's three calls, and adds the rules that hold for every platform.
-import { at, type JsonObject, listAt, mapAt, textAt } from "../../../core/json.ts";
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Adapter } from "../../adapter.ts";
 import type { ApplyCall, Call, Handle, Observed, Operator, Refused, Unknown } from "../../operator.ts";
 import { refused, type Started, unknown } from "./answers.ts";

@@ -1,5 +1,5 @@
 // A list that a platform hands out in pages: all of it, or the reason why not.
-import { type Json, type JsonObject, listAt, textAt } from "../../../core/json.ts";
+import { type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Unknown } from "../../operator.ts";
 import { unknown } from "./answers.ts";
 import type { Reply } from "./platform.ts";

@@ -1,7 +1,7 @@
 // Calls to one platform, signed in: each ends in an answer, a sure no, or "not known", with no credential in it.
 
-import { isJsonObject, type JsonObject, textAt } from "../../../core/json.ts";
-import { jsonLimits, tryJson } from "../../../core/read-json.ts";
+import { isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
+import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import { JsonApi, type JsonAsk } from "../../../integrations/https/json.ts";
 import { ownWords } from "../../../integrations/https/own-words.ts";
 import type { Refused, Unknown } from "../../operator.ts";

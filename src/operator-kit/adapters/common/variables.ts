@@ -1,5 +1,5 @@
 // Addresses and credentials from the environment. No error repeats a value: it may be a secret in the wrong variable.
-import { readLimited } from "../../../files/read-limited.ts";
+import { readLimited } from "../../../core/files/read-limited.ts";
 
 export type Named = (variable: string) => string | undefined;
 

@@ -1,5 +1,5 @@
 // The operator for job runs of Databricks. Source: its Jobs API 2.2.
-import { type JsonObject, numberAt } from "../../../core/json.ts";
+import { type JsonObject, numberAt } from "../../../core/json/json.ts";
 import type { ApplyCall } from "../../operator.ts";
 import { noRunId, started } from "../common/answers.ts";
 import { clientCredentials } from "../common/client-credentials.ts";

@@ -1,5 +1,5 @@
 // Where a job run stands. An ended run is judged by its tasks too.
-import { type Json, numberAt, textAt } from "../../../core/json.ts";
+import { type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
 import { allOf } from "../common/pages.ts";

@@ -1,5 +1,5 @@
 // What the states of a Databricks run or task mean. `state` is deprecated in favour of `status`; both are read.
-import { type Json, textAt } from "../../../core/json.ts";
+import { type Json, textAt } from "../../../core/json/json.ts";
 import type { Runtime } from "../../operator.ts";
 
 const all = (runtime: Runtime, states: string) => states.split(/\s+/).map((state) => [state, runtime] as const);

@@ -1,5 +1,5 @@
 // The operator for sync runs of Hightouch. Source: its REST API, version 1.
-import { textAt } from "../../../core/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import { refused } from "../common/answers.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { askOf, fixedToken } from "../common/platform.ts";

@@ -1,5 +1,5 @@
 // Where a sync run stands, and how many rows it has sent.
-import { at, type Json, listAt, numberAt, textAt } from "../../../core/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Call, Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";

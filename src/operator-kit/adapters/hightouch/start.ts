@@ -1,5 +1,5 @@
 // Triggers a sync. A second trigger queues a second run, and a run carries no mark of who asked, so a repeat only reports.
-import { type JsonObject, listAt, textAt } from "../../../core/json.ts";
+import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";

@@ -1,5 +1,5 @@
 // The operator for SQL statements on Snowflake. Source: its SQL API, version 2.
-import { textAt } from "../../../core/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { askOf, fixedToken } from "../common/platform.ts";
 import { isFirstOf, type Named, needed, networkOf, originOf } from "../common/variables.ts";

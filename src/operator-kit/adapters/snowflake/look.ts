@@ -1,5 +1,5 @@
 // Where a statement stands. Rows of a result are never shown, only counted.
-import { at, type JsonObject, listAt, textAt } from "../../../core/json.ts";
+import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { tooLarge } from "../../../integrations/https/get.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";

@@ -1,6 +1,6 @@
 // Submits a statement once, however often the answer is lost.
 import { createHash } from "node:crypto";
-import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json.ts";
+import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, type Started, started } from "../common/answers.ts";
 import { type Account, bindingsOf, inHistory, picked, queryIdForm, sessionOf, title } from "./statements.ts";

@@ -1,5 +1,5 @@
 // What all calls about statements share, and the query history, which knows a statement when its handle or result is out of reach.
-import { type JsonObject, listAt, textAt } from "../../../core/json.ts";
+import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Unknown } from "../../operator.ts";
 import { unknown } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";

@@ -1,5 +1,5 @@
 // Entra ID and one data factory, as the REST API 2018-06-01 documents them: no idempotency key, and a list of runs that lags.
-import { at, type JsonObject, mapAt, textAt } from "../../../../src/core/json.ts";
+import { at, type JsonObject, mapAt, textAt } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 import { added, bearerOf, bodyOf, guidOf, isActive, issued, ok, pageOf, type Run, secret } from "./stand-in.ts";
 

@@ -1,6 +1,6 @@
 // A Snowflake account, as the SQL API documents it. `retry=true` holds back only what is documented: a statement that succeeded.
 import { createHash, generateKeyPairSync, verify } from "node:crypto";
-import { type JsonObject, textAt } from "../../../../src/core/json.ts";
+import { type JsonObject, textAt } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 import { added, bearerOf, bodyOf, guidOf, hour, isActive, ok, type Run, secret } from "./stand-in.ts";
 

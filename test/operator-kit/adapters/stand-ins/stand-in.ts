@@ -1,5 +1,5 @@
 // What the stand-ins of the four platforms share: runs that a test moves on, and tokens that expire.
-import { isJsonObject, type JsonObject } from "../../../../src/core/json.ts";
+import { isJsonObject, type JsonObject } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 
 /** `half-done`: the platform says success, though a part has failed. */

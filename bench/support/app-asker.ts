@@ -1,0 +1,34 @@
+// The verb `apps` on the real adapter, from its arguments to its message.
+
+import { randomBytes } from "node:crypto";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import { apps } from "../../src/commands/gitops/apps.ts";
+import type { Asking } from "../../src/core/verbs/action.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
+import { configIn, silent } from "./desk.ts";
+import { detailOf, servePart } from "./serve-part.ts";
+
+await servePart(async () => {
+  const { directory, kubeconfig } = detailOf<{ directory: string; kubeconfig: string }>();
+  const clusters = await openClusters({
+    clusters: configIn(directory, kubeconfig).clusters,
+    clock: systemClock,
+    random: randomBytes,
+    log: silent,
+    version: "bench",
+    secretTagKey: randomBytes(32),
+  });
+  await clusters.get("production")?.kinds();
+  const [args, asking] = [{ target: { kind: "everything" } } as const, {} as Asking];
+  return {
+    facts: {},
+    answers: {
+      async apps() {
+        const facts = await apps.observe({ clusters, clock: systemClock }, args, asking);
+        return JSON.stringify(isRefusal(facts) ? facts : apps.answer(facts, args, asking));
+      },
+    },
+    stop: () => clusters.close(),
+  };
+});

@@ -1,0 +1,81 @@
+// `diagnose` from the facts to the words, as people whom the cluster knows by their own names.
+import { randomBytes } from "node:crypto";
+import { monitorEventLoopDelay } from "node:perf_hooks";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import { seeDiagnosis } from "../../src/commands/cluster/diagnose.ts";
+import { render } from "../../src/commands/diagnose/gather/render.ts";
+import { asClusterName } from "../../src/core/ids.ts";
+import { noSystems } from "../../src/core/ports/systems.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
+import { byName, personNamed } from "../../test/support/scripted-adapter.ts";
+import { silent } from "./desk.ts";
+import { detailOf, servePart } from "./serve-part.ts";
+
+export interface Asked {
+  /** `NAMESPACE/NAME` of a deployment; null for the whole cluster. */
+  readonly workload: string | null;
+  /** All ask at once. */
+  readonly people: readonly string[];
+}
+
+export interface Answered {
+  readonly tookMs: number;
+  readonly cpuMs: number;
+  /** The longest that nothing else could run. */
+  readonly heldMs: number;
+  readonly says: readonly string[];
+}
+
+/** The group that may read everything. */
+const readers = "sre";
+const name = asClusterName("production");
+
+await servePart(async () => {
+  const { kubeconfig } = detailOf<{ readonly kubeconfig: string }>();
+  const access = { kind: "kubeconfig", file: kubeconfig, context: "production" } as const;
+  const clusters = await openClusters({
+    clusters: [{ name, access, environment: "production", isDefault: true, unstablePaths: [], impersonation: byName }],
+    clock: systemClock,
+    random: randomBytes,
+    log: silent,
+    version: "bench",
+    secretTagKey: randomBytes(32),
+  });
+  clusters.start();
+  await clusters.whenWarm();
+  const ask = async (workload: string | null, who: string): Promise<string> => {
+    const person = personNamed(who, [readers]);
+    const seen = clusters.as({ kind: "person", person, role: null });
+    const [namespace = "", object = ""] = workload?.split("/") ?? [];
+    const found =
+      workload === null ? [] : await seen.get(name)?.find({ namespace, name: object }, ["deployments.apps"]);
+    if (found === undefined || isRefusal(found)) throw new Error(`${workload} was not found`);
+    const target =
+      found[0] === undefined
+        ? { kind: "cluster" as const, cluster: name }
+        : { kind: "object" as const, object: found[0] };
+    const answer = await seeDiagnosis({ clusters: seen, clock: systemClock, systems: noSystems }, target, "UTC");
+    return isRefusal(answer) ? answer.message : render(answer.diagnosis, { cluster: name, isWhole: false }).summary;
+  };
+  return {
+    facts: {},
+    answers: {
+      async diagnose(detail): Promise<Answered> {
+        const { workload, people } = detail as Asked;
+        const holds = monitorEventLoopDelay({ resolution: 1 });
+        holds.enable();
+        const before = process.cpuUsage();
+        const startedAt = performance.now();
+        const says = await Promise.all(people.map((who) => ask(workload, who)));
+        const tookMs = performance.now() - startedAt;
+        const { user, system } = process.cpuUsage(before);
+        // The last hold is counted when the loop turns once more.
+        await new Promise((resolve) => setTimeout(resolve, 5));
+        holds.disable();
+        return { tookMs, cpuMs: (user + system) / 1_000, heldMs: holds.max / 1e6, says };
+      },
+    },
+    stop: () => clusters.close(),
+  };
+});

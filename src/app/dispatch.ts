@@ -1,0 +1,286 @@
+// Dispatch, put together: the surface for people, the handlers for jobs, and what happens at start and end.
+
+import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
+import type { RequestId } from "../core/ids.ts";
+import type { OutboxListener, SentMessage } from "../core/records/outbox.ts";
+import type { Person } from "../core/person.ts";
+import type { Behind, JobHandlers } from "../core/ports/jobs.ts";
+import type { Job } from "../core/ports/store.ts";
+import type { Origin, Reply, Surface, VoteInput } from "../core/ports/surface.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import type { StepUpProof } from "../core/records/request.ts";
+import { endGrant, sweepGrants, watchGrant } from "../features/access/end.ts";
+import { type HandedOver, handOverKubeconfig } from "../features/access/hand-over.ts";
+import { append } from "../dispatch/append.ts";
+import { advanceCampaign } from "../features/access-reviews/job.ts";
+import { reportCredential } from "../dispatch/credentials.ts";
+import { lookAtDeployments } from "../features/deployments/job.ts";
+import type { Deps } from "../dispatch/deps.ts";
+import { freezeOver } from "../dispatch/emergencies/freezes.ts";
+import { reviewDue } from "../dispatch/emergencies/reviews.ts";
+import { endDuplicates } from "../dispatch/execute/already-done.ts";
+import { execute } from "../dispatch/execute/execute.ts";
+import type { JobOutcome } from "../dispatch/execute/executing.ts";
+import { askFollowUp } from "../dispatch/execute/follow-up.ts";
+import { leavingSoon } from "../dispatch/execute/leaving.ts";
+import { markChange } from "../dispatch/execute/mark-change.ts";
+import { recover } from "../dispatch/execute/recover.ts";
+import { leaveWatchers, type Watchers } from "../dispatch/execute/verify.ts";
+import { tellWaits } from "../dispatch/execute/waits.ts";
+import { guard } from "../dispatch/guard.ts";
+import { type Handling, handle } from "../dispatch/handle.ts";
+import { checkAlerts, startAlertChecks } from "../features/incidents/check-alerts.ts";
+import { hear } from "../features/incidents/heard.ts";
+import { incidentJob } from "../features/incidents/jobs.ts";
+import { parsingOnce } from "../dispatch/parse/parse-once.ts";
+import { actionPorts } from "./ports.ts";
+import { press } from "../dispatch/press.ts";
+import { advanceRun } from "../features/runbooks/advance.ts";
+import { scheduleDue } from "../features/runbooks/schedule-due.ts";
+import { personRate } from "../dispatch/rate.ts";
+import { makeReadLog } from "../dispatch/reads.ts";
+import { plainEvent } from "../dispatch/record.ts";
+import { runReport } from "../features/checks/reports/run.ts";
+import { adoptPosted, posted, sweepCards } from "../dispatch/request/adopt.ts";
+import { ringDue } from "../dispatch/request/asking.ts";
+import { bringUpToDate } from "../dispatch/request/digest.ts";
+import { home } from "../dispatch/request/home.ts";
+import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
+import { tellOthers } from "../dispatch/request/telling.ts";
+import { transition } from "../dispatch/request/transition.ts";
+import { callBack } from "../features/approval-service/callback.ts";
+import { stopSync } from "../dispatch/syncs/stop.ts";
+import { advanceTimed } from "../dispatch/timed/job.ts";
+import { outboxListener } from "../dispatch/undelivered/listener.ts";
+import { openVote, vote } from "../dispatch/vote/vote.ts";
+import { advanceWindow } from "../features/upgrades/job.ts";
+
+export interface Dispatch {
+  readonly surface: Surface;
+  /** One per kind of job; each finds out from the record whether there is still something to do. */
+  readonly jobs: Omit<JobHandlers, "prune">;
+  /** Told what an execution waits for that is due and whose turn it is not. */
+  waits(job: Job, behind: Behind): Promise<void>;
+  /** To be called after a message reached Slack: a card that stands whole is where votes begin. */
+  sent(sent: SentMessage): Promise<void>;
+  readonly outbox: OutboxListener;
+  /** Looks for what an earlier process left: executions interrupted; and, from then on, cards posted and not recorded. */
+  start(): Promise<void>;
+  /** Writes what is gathered and hands over what is watched: to another replica, or to the next start. */
+  stop(): Promise<void>;
+  readonly handling: Handling;
+  /** A vote with the proof of the sign-in that was made, and used up, for exactly it. */
+  castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
+  /** The kubeconfig of a token grant, for its holder alone, once; for the page that asks for the same sign-in before. */
+  handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
+}
+
+const readFlushMs = 60_000;
+
+export interface DispatchOptions {
+  readonly credentialsIn: Handling["credentialsIn"];
+}
+
+export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
+  const watchers: Watchers = new Map();
+  const handling: Handling = {
+    deps,
+    watchers,
+    portsFor: actionPorts(deps, watchers, () => handling),
+    reads: makeReadLog(deps),
+    commandRate: personRate("commands", deps.config.limits.commandsPerMinute),
+    credentialsIn: options.credentialsIn,
+  };
+  const stopping = new AbortController();
+  let behind: Promise<unknown> = Promise.resolve();
+  return {
+    handling,
+    surface: makeSurface(handling),
+    jobs: jobHandlers(handling),
+    waits: (job, behind) => tellWaits(deps, job, behind),
+    sent: (sent) => posted(deps, sent),
+    outbox: outboxListener(deps),
+    castVote: (input, proof) =>
+      guardedReply(deps, async () => {
+        const voter = await personAt(deps, input.origin, null);
+        return isRefusal(voter) ? { kind: "refusal", refusal: voter } : vote(deps, voter, input, proof);
+      }),
+    async handOverKubeconfig(grant, toUserId) {
+      return guard(deps, async () => {
+        const to = await deps.people.person(toUserId);
+        return isRefusal(to) ? to : handOverKubeconfig(deps, grant, to);
+      });
+    },
+    async start() {
+      await adoptOrphans(deps);
+      await sweepGrants(deps);
+      await startAlertChecks(deps);
+      const { signal } = stopping;
+      behind = Promise.all([
+        flushReads(handling, signal),
+        endWithoutGroups(deps, signal),
+        adoptPosted(deps, signal).then(() => sweepCards(deps, signal)),
+      ]);
+    },
+    async stop() {
+      stopping.abort();
+      await Promise.all([behind, leaveWatchers(watchers)]);
+      await handling.reads.flush();
+    },
+  };
+}
+
+function makeSurface(handling: Handling): Surface {
+  const { deps } = handling;
+  const { votesPerMinute, commandsPerMinute } = deps.config.limits;
+  const voteRate = personRate("votes", votesPerMinute);
+  // Opening forms and pressing buttons: the vote or command behind it is counted on its own.
+  const clickRate = personRate("clicks", votesPerMinute + commandsPerMinute);
+  const parse = parsingOnce(deps.verbs);
+  const guarded = (work: () => Promise<Reply>): Promise<Reply> => guardedReply(deps, work);
+  return {
+    rooms: {
+      async isRoom(channelId) {
+        const channel = await guard(deps, () => deps.people.channel(channelId));
+        return !isRefusal(channel) && channel.isOurs === true;
+      },
+      heard: async (event) => void (await guard(deps, () => hear(handling, event))),
+    },
+    ready(input) {
+      const parsed = parse(input.text);
+      return isRefusal(parsed) || parsed.action.ready === undefined
+        ? null
+        : guarded(() => handle(handling, input, parsed));
+    },
+    command: (input) => guarded(() => handle(handling, input)),
+    openVote: (origin, choice, value, card) =>
+      guard(deps, async () => {
+        const limited = await clickRate.take(origin.account.userId);
+        if (limited !== null) return limited;
+        const voter = await personAt(deps, origin, origin.channelId);
+        return isRefusal(voter) ? voter : openVote(deps, voter, choice, value, card);
+      }),
+    vote: (input) =>
+      guarded(async () => {
+        const limited = await voteRate.take(input.origin.account.userId);
+        if (limited !== null) return { kind: "refusal", refusal: limited };
+        const leak = credentialRefusal("reason", credentialKinds(input.reason ?? ""));
+        if (leak !== null) return reportCredential(deps, input.origin, { command: input.choice, refusal: leak });
+        const voter = await personAt(deps, input.origin, null);
+        return isRefusal(voter) ? { kind: "refusal", refusal: voter } : vote(deps, voter, input);
+      }),
+    press: (origin, action, value, card) =>
+      guarded(async () => {
+        const limited = await clickRate.take(origin.account.userId);
+        if (limited !== null) return { kind: "refusal", refusal: limited };
+        const person = await personAt(deps, origin, origin.channelId);
+        return isRefusal(person)
+          ? { kind: "refusal", refusal: person }
+          : press(handling, { person, origin, action, value, card });
+      }),
+    home: (account) =>
+      guard(deps, async () => {
+        const person = await deps.people.person(account.userId);
+        return isRefusal(person) ? person : home(deps, person);
+      }),
+    async postAltered(channelId, ts, how, byUserId) {
+      await guard(deps, () => recordAltered(deps, { channelId, ts, how, byUserId }));
+    },
+  };
+}
+
+/** Who clicked, where clicks count; anybody else's click is an event all the same. */
+async function personAt(deps: Deps, origin: Origin, channelId: string | null): Promise<Person | Refusal> {
+  const { userId } = origin.account;
+  const person = await deps.people.person(userId);
+  const channel = channelId === null || channelId === "" ? null : await deps.people.channel(channelId);
+  const refusal = isRefusal(person) ? person : isRefusal(channel) ? channel : null;
+  if (refusal === null) return person;
+  const event = plainEvent("vote.refused", {
+    actor: isRefusal(person) ? null : person,
+    channel: origin.channelId,
+    outcome: "refused",
+    details: { refusal: refusal.code, says: refusal.message, userId },
+  });
+  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  return refusal;
+}
+
+async function guardedReply(deps: Deps, work: () => Promise<Reply>): Promise<Reply> {
+  // Told apart here, not by isRefusal: a reply that holds a refusal has the same kind as the refusal itself.
+  const done = await guard(deps, async () => ({ reply: await work() }));
+  return "reply" in done ? done.reply : { kind: "refusal", refusal: done };
+}
+
+function jobHandlers(handling: Handling): Dispatch["jobs"] {
+  const { deps } = handling;
+  const outcome = (done: JobOutcome): undefined | { readonly againAt: number } =>
+    done.kind === "later" ? { againAt: done.at } : undefined;
+  return {
+    execute: async ({ request }, signal) => outcome(await execute(handling, request, leavingSoon(signal, deps.clock))),
+    recover: async ({ request }, signal) => outcome(await recover(handling, request, leavingSoon(signal, deps.clock))),
+    expire: async (job) => {
+      await transition(deps, job.request, { kind: "tick" });
+      return undefined;
+    },
+    remind: (job) => ringDue(deps, job),
+    "look-over": async (job) => {
+      await transition(deps, job.request, { kind: "look-over" });
+      return undefined;
+    },
+    digest: async (job) => {
+      await bringUpToDate(deps, job);
+      return undefined;
+    },
+    "grant-warn": (job) => watchGrant(deps, job),
+    "grant-end": (job) => endGrant(deps, job),
+    timed: (job) => advanceTimed(deps, job),
+    "stop-sync": (job) => stopSync(deps, job),
+    "freeze-over": async (job) => {
+      await freezeOver(deps, job);
+      return undefined;
+    },
+    review: async (job) => {
+      await reviewDue(deps, job);
+      return undefined;
+    },
+    window: (job) => advanceWindow(handling, job),
+    campaign: (job) => advanceCampaign(handling, job),
+    tell: (job) => tellOthers(deps, job),
+    mark: (job, signal) => markChange(deps, job, signal),
+    deployments: (job, signal) => lookAtDeployments(handling, job, signal),
+    callback: (job, signal) => callBack(deps, job, signal),
+    report: (job, signal) => runReport(handling, job, signal),
+    run: (job, signal) => advanceRun(handling, job, signal),
+    incident: (job) => incidentJob(handling, job),
+    "check-alerts": () => checkAlerts(deps),
+    schedule: (job) => scheduleDue(handling, job),
+    duplicates: (job) => endDuplicates(handling, job.request),
+    "follow-up": (job) => askFollowUp(handling, job.request),
+  };
+}
+
+/** Where no other process can be at work, what a dead one was doing is looked up now, and not when its lease is over. */
+async function adoptOrphans(deps: Deps): Promise<void> {
+  if (!deps.store.exclusive) return;
+  const held = await deps.store.requests.list({ states: ["executing", "verifying"], limit: 1_000 });
+  for (const request of held) await transition(deps, request.id, { kind: "orphaned", runner: deps.runner });
+}
+
+async function recordAltered(
+  deps: Deps,
+  altered: { channelId: string; ts: string; how: string; byUserId: string | null },
+): Promise<void> {
+  const key = await deps.store.outbox.keyOf(altered.channelId, altered.ts);
+  if (key === null) return;
+  const event = plainEvent("post.altered", { actor: null, channel: altered.channelId, details: { ...altered, key } });
+  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  deps.nudge();
+}
+
+async function flushReads(handling: Handling, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    await handling.deps.clock.wait(readFlushMs, signal);
+    await handling.reads.flush();
+  }
+}

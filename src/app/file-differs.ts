@@ -1,0 +1,23 @@
+// In what the configuration file differs from what was accepted, which rules: for the log, doctor, and whoever restored a backup.
+import type { Json, JsonObject } from "../core/json/json.ts";
+import { redact } from "../core/secrets/secrets.ts";
+import { fieldDifferences } from "../kubernetes/diff.ts";
+import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
+
+const mostShown = 5;
+const mostChars = 80;
+
+/** `clusters[0].kubeconfig: "/old" rules, the file has "/new"`; empty where both say the same. */
+export function fileDiffers(accepted: JsonObject, file: JsonObject): readonly string[] {
+  const lines = fieldDifferences(withoutRunbookSecrets(accepted), withoutRunbookSecrets(file)).map(
+    ({ path, before, after }) => `${path}: ${shown(before)} in force, ${shown(after)} in the file`,
+  );
+  const more = lines.length - mostShown;
+  return more > 0 ? [...lines.slice(0, mostShown), `${more} more`] : lines;
+}
+
+function shown(value: Json | undefined): string {
+  if (value === undefined) return "nothing";
+  const text = redact(JSON.stringify(value));
+  return text.length > mostChars ? `${text.slice(0, mostChars)}…` : text;
+}

@@ -1,0 +1,27 @@
+// How much room is left where the bot writes.
+import { statfs } from "node:fs/promises";
+import type { Config } from "../core/config/config.ts";
+import type { FreeSpace } from "./metrics/scrape.ts";
+
+/** Of the directories that are there. */
+export async function freeSpace({ dataDirectory, audit, retention }: Config): Promise<readonly FreeSpace[]> {
+  const archive = retention?.archive ?? null;
+  const places = [
+    { directory: "data", path: dataDirectory },
+    { directory: "checkpoints", path: audit.checkpoints },
+    ...(archive === null ? [] : [{ directory: "archive", path: archive }]),
+  ];
+  const seen = await Promise.all(places.map(roomIn));
+  return seen.filter((one) => one !== null);
+}
+
+async function roomIn(of: { readonly directory: string; readonly path: string }): Promise<FreeSpace | null> {
+  const found = await statfs(of.path).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return null;
+    throw error;
+  });
+  if (found === null) return null;
+  const { bavail, bsize, files, ffree } = found;
+  // Btrfs and many network shares count no files.
+  return { directory: of.directory, bytes: bavail * bsize, files: files === 0 ? null : ffree };
+}

@@ -1,0 +1,45 @@
+// What the bot's log says of its parts: one line when changes stop and one when they go on, and the same of parts that stop nothing.
+import { partList } from "../../core/parts.ts";
+import type { LogFields } from "../../core/ports/log.ts";
+import type { Known, News, Stepped } from "./step.ts";
+
+export interface Line {
+  readonly level: "info" | "error";
+  readonly message: string;
+  readonly fields: LogFields;
+}
+
+/** At once, but for what may be down for a moment: of that only once it has lasted. */
+export function linesOf(before: ReadonlyMap<string, Known>, { known, news }: Stepped): readonly Line[] {
+  const turned = [...known].flatMap(([key, now]) => {
+    if (partList[now.kind].blinks) return [];
+    const was = before.get(key);
+    if (now.stops === (was?.stops ?? false)) return [];
+    return [now.stops ? begins(now, now) : ends(now, was?.since ?? now.since)];
+  });
+  const lasting = news.filter(({ part }) => partList[part.kind].blinks || !partList[part.kind].stops);
+  return [...turned, ...lasting.map(lineOf)];
+}
+
+function lineOf(one: News): Line {
+  return one.kind === "away" ? begins(one.part, one) : ends(one.part, one.since);
+}
+
+type Part = Pick<News["part"], "kind" | "name">;
+
+function begins(part: Part, { says, since }: { readonly says: string | null; readonly since: number }): Line {
+  const { stops, alert } = partList[part.kind];
+  const fields = { ...named(part), why: says, since: new Date(since).toISOString(), runbook: alert };
+  // A decision of people is no fault.
+  if (part.kind === "halt-agents") return { level: "info", message: "agents are refused", fields };
+  const level = part.kind === "halt" ? "info" : "error";
+  return { level, message: stops ? "all changes are refused" : "component is down", fields };
+}
+
+function ends(part: Part, since: number): Line {
+  const back = part.kind === "halt-agents" ? "agents are allowed again" : "component is back";
+  const message = partList[part.kind].stops ? "changes are allowed again" : back;
+  return { level: "info", message, fields: { ...named(part), since: new Date(since).toISOString() } };
+}
+
+const named = ({ kind, name }: Part) => ({ part: kind, ...(name === "" ? {} : { name }) });

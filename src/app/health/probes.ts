@@ -1,0 +1,122 @@
+// What is looked at in each part of the bot, when it counts as down, and what that means for people.
+import { textAt } from "../../core/json/json.ts";
+import { partList, type Refusing } from "../../core/parts.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { PartKind } from "../../core/ports/health.ts";
+import type { QueueState } from "../../core/ports/jobs.ts";
+import type { Store } from "../../core/ports/store.ts";
+import { storeAway } from "../../core/store-away.ts";
+import { isUnheard, type Traffic } from "./traffic.ts";
+import type { Probe, Seen } from "./watch.ts";
+
+/** What the parts say of themselves; each is asked anew at every look. */
+export interface Watched {
+  readonly store: Pick<Store, "settings" | "outbox"> & Pick<Store, "transact">;
+  /** Whether the last transaction of anybody was refused by the store. */
+  readonly lastCommitFailed: () => boolean;
+  /** When the oldest job became due that nobody runs, or null. */
+  readonly oldestDueJob: () => Promise<number | null>;
+  readonly queue: () => QueueState;
+  readonly isConnected: () => boolean;
+  /** Why Slack takes nothing from the bot, for people; null where it does. */
+  readonly tokenRefusal: () => Promise<string | null>;
+  /** null where it cannot be told from here: in Socket Mode, and where another replica may have heard what this one has not. */
+  readonly traffic: () => Traffic | null;
+  /** Why changes are refused now: the very answers that people get. */
+  readonly refusing: Refusing;
+  /** Why the last checkpoint could not be made or kept, or null. */
+  readonly unkept: () => string | null;
+  /** What is wrong with outside systems, or null. */
+  readonly systems: () => string | null;
+  /** As of when each cluster is known; null before its first whole listing. */
+  readonly clusters: () => ReadonlyMap<string, number | null>;
+  readonly clock: Clock;
+}
+
+/** Longer than a sweep of the jobs and a round of the outbox by far, shorter than anybody's patience. */
+const lateMs = 60_000;
+/** A queue that is opened, or made anew after an outage. */
+const queueLateMs = 10_000;
+/** Lines of the record are paced, and may lawfully wait. */
+const messagesLateMs = 120_000;
+/** A watch is opened anew within seconds. */
+const staleMs = 30_000;
+
+export function probesOf(watched: Watched, clusters: readonly string[]): readonly Probe[] {
+  const { clock, refusing } = watched;
+  const startedAt = clock.now();
+  const looks: Readonly<Record<Exclude<PartKind, "cluster">, Probe["look"]>> = {
+    store: async () => (await storeSays(watched)) ?? refusing.store()?.message ?? null,
+    record: () => refusing.record()?.message ?? null,
+    checkpoints: () => {
+      const refusal = refusing.checkpoints();
+      if (refusal !== null) return refusal.message;
+      const why = watched.unkept();
+      return why === null ? null : { early: `${why}. Changes stop once that has lasted for five minutes.` };
+    },
+    clock: () => refusing.clock()?.message ?? null,
+    restart: () => refusing.restart()?.message ?? null,
+    halt: async () => haltSays(await watched.store.settings.get("halted"), "unhalt"),
+    "halt-agents": async () => haltSays(await watched.store.settings.get("agents-halted"), "unhalt agents"),
+    slack: () => (watched.isConnected() ? null : "Commands and votes don't arrive. The bot keeps trying to connect."),
+    token: watched.tokenRefusal,
+    inbound: () => {
+      const traffic = watched.traffic();
+      if (traffic === null || !isUnheard(traffic, clock.now())) return null;
+      return "Commands and votes don't arrive: Slack sends the bot no requests.";
+    },
+    jobs: async () => {
+      const oldest = await watched.oldestDueJob();
+      if (oldest === null || clock.now() - oldest <= lateMs) return null;
+      return "Changes, expirations and reminders are late. None is lost.";
+    },
+    messages: async () => {
+      const { oldestCreatedAt } = await watched.store.outbox.backlog();
+      if (oldestCreatedAt === null || clock.now() - oldestCreatedAt <= messagesLateMs) return null;
+      return "Cards and answers are late. They are sent in order when Slack accepts them.";
+    },
+    systems: watched.systems,
+    queue: () => queueSays(watched.queue(), clock.now()),
+  };
+  return [
+    ...(Object.keys(looks) as (keyof typeof looks)[]).map(
+      (kind): Probe => ({ kind, name: "", title: partList[kind].title, look: looks[kind] }),
+    ),
+    ...clusters.map(
+      (name): Probe => ({
+        ...{ kind: "cluster", name, title: `${partList.cluster.title} ${name}` },
+        look: () => clusterSays(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
+      }),
+    ),
+  ];
+}
+
+/** A read; and where the last transaction failed, one that changes nothing but shows whether the store takes any. */
+async function storeSays({ store, lastCommitFailed, clock }: Watched): Promise<string | null> {
+  try {
+    await store.settings.get("halted");
+    if (lastCommitFailed()) await store.transact((tx) => tx.seen.mark("health", clock.now()));
+    return null;
+  } catch (error) {
+    return storeAway(error).message;
+  }
+}
+
+function haltSays(halted: Awaited<ReturnType<Store["settings"]["get"]>>, unhalt: string): string | null {
+  if (halted === null) return null;
+  return `${textAt(halted, "by") || "Somebody"} halted them: ${textAt(halted, "reason")}. To continue: \`/ops ${unhalt} because REASON\``;
+}
+
+/** The store goes on telling what is due; between replicas it only takes a little longer. */
+function queueSays(queue: QueueState, now: number): string | null {
+  if (queue.kind !== "away" || now - queue.since <= queueLateMs) return null;
+  return `${queue.what} is down (${queue.says}). Jobs start some seconds later; none is lost.`;
+}
+
+function clusterSays(asOf: number | null, { now, startedAt }: { now: number; startedAt: number }): Seen {
+  if (asOf === null && now - startedAt <= staleMs)
+    return { loading: "The bot has just started and is still loading it. Try again in a few seconds." };
+  if (asOf === null) return "It has not answered since the bot started. Changes there are refused.";
+  if (now - asOf <= staleMs) return null;
+  return "What the bot shows of it is out of date. Changes there are refused.";
+}

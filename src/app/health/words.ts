@@ -1,0 +1,34 @@
+// What those who run the bot are told when a part of it stops or goes on working: one message for all that is new.
+import { sentence } from "../../core/verbs/command-text.ts";
+import { bold, type Message, message, type Part, time } from "../../core/messages/message.ts";
+import { partList } from "../../core/parts.ts";
+import type { News } from "./step.ts";
+
+export function newsMessage(news: readonly News[]): Message {
+  const named = (kind: News["kind"]): string =>
+    news
+      .filter((one) => one.kind === kind)
+      .map((one) => one.part.title)
+      .join(", ");
+  const [away, back] = [named("away"), named("back")];
+  const summary = [
+    ...(away === "" ? [] : [`Not working: ${away}.`]),
+    ...(back === "" ? [] : [`Working again: ${back}.`]),
+  ].join(" ");
+  return message(summary, news.map(partOf));
+}
+
+function partOf(news: News): Part {
+  const title = bold(news.part.title);
+  const { state, alert } = partList[news.part.kind];
+  if (news.kind === "away") {
+    const runbook = ` Runbook: ${alert}`;
+    return {
+      kind: "text",
+      icon: "warn",
+      text: [title, ` ${state} since `, time(news.since), ". ", ...sentence(news.says), runbook],
+    };
+  }
+  const text = [title, ": working again. It was down from ", time(news.since), " to ", time(news.until), "."];
+  return { kind: "text", icon: "ok", text };
+}

@@ -1,0 +1,80 @@
+// What the process answers besides Slack: the command line on a socket, and the pages of the sign-in.
+
+import type { Checkpointer } from "../audit/checkpointer.ts";
+import { exportLines } from "../audit/export.ts";
+import { vkeyOf } from "../audit/note.ts";
+import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
+import type { Health } from "../core/ports/health.ts";
+import { approvalService } from "../core/records/statement.ts";
+import { controlPath, listenForControl, type Prunable } from "./server/control.ts";
+import { stoppedBy } from "./operations/ready.ts";
+import type { Answering } from "../core/http/route.ts";
+import { serveWeb } from "./server/serve.ts";
+import type { Base } from "./base.ts";
+import type { Pruning } from "./pruning.ts";
+import type { KeptRecord } from "./record.ts";
+
+export async function listenForCommandLine(
+  base: Base,
+  { store, signer }: KeptRecord,
+  { checkpointer, health }: { readonly checkpointer: Checkpointer; readonly health: Health },
+): Promise<CommandLine> {
+  const { config, log, version, clock, closing } = base;
+  const startedAt = clock.now();
+  let prunable = async (): Promise<Prunable> => ({
+    kind: "kept",
+    why: "The bot is still starting: try again in a moment.",
+  });
+  const control = await listenForControl({
+    path: controlPath(config.dataDirectory),
+    log,
+    source: {
+      status: async () => ({
+        version,
+        startedAt,
+        records: ((await store.audit.head())?.seq ?? -1) + 1,
+        backlog: await store.outbox.backlog(),
+        sealed: checkpointer.logRefusal()?.message ?? null,
+        changesStopped: stoppedBy(health.parts()),
+      }),
+      auditLines: () => exportLines(store),
+      proving: async () => {
+        const signed = (await checkpointer.proving())?.signed ?? null;
+        return signed === null ? null : { ...signed, key: vkeyOf(signer) };
+      },
+      prunable: () => prunable(),
+    },
+  });
+  closing.add(() => control.close());
+  return {
+    tellsOf: (pruning) => {
+      prunable = () => pruning.wouldGo();
+    },
+  };
+}
+
+export interface CommandLine {
+  /** From then on it is answered what would be pruned. */
+  tellsOf(pruning: Pick<Pruning, "wouldGo">): void;
+}
+
+/** For Socket Mode: it listens for sign-in pages and the webhook, and throws when the port is taken. null: there is neither. */
+export async function serveRoutes({ config, closing }: Base, answer: Answering): Promise<number | null> {
+  if (
+    config.identity === null &&
+    !config.http.admissionWebhook &&
+    config.incidents.alerts === undefined &&
+    config.file[approvalService] === undefined &&
+    !hasGithubWebhook(config.file)
+  )
+    return null;
+  const { host, port } = config.http;
+  try {
+    const server = await serveWeb({ host, port, answer });
+    closing.add(() => server.close());
+    return server.port;
+  } catch (error) {
+    const what = "can't listen on the address of “http”, which sign-in pages and the webhook need";
+    throw new Error(`${what}: ${host}:${port}`, { cause: error });
+  }
+}

@@ -1,0 +1,95 @@
+// What follows an accepted configuration at once, without a start: who is on shift, and what can be granted where.
+import type { Config } from "../core/config/config.ts";
+import type { Subject } from "../core/person.ts";
+import type { AccessTargets } from "../core/ports/access-targets.ts";
+import type { OpenBroker } from "../core/ports/broker.ts";
+import type { Clock } from "../core/ports/clock.ts";
+import type { Log } from "../core/ports/log.ts";
+import type { OnCall } from "../core/ports/on-call.ts";
+import { systems } from "../integrations/index.ts";
+import { closeSystems, type OpenedSystems, openSystems } from "../integrations/system/open.ts";
+import { openOnCall } from "../identity/on-call/configured.ts";
+import { linkedShifts } from "../identity/on-call/linked-shifts.ts";
+import type { Secrets } from "./base.ts";
+
+export interface Following {
+  readonly onCall: OnCall;
+  readonly accessTargets: AccessTargets;
+  readonly systems: OpenedSystems;
+  /** To be called when another configuration may have been accepted. */
+  follow(): void;
+  close(): Promise<void>;
+}
+
+export interface FollowingSettings {
+  /** As it was accepted last. */
+  readonly inForce: () => Config;
+  readonly secrets: Pick<Secrets, "named">;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** The Slack account of a sign-in. */
+  readonly accountOf: (subject: Subject) => string | null;
+  /** In place of those that the configuration names. */
+  readonly accessTargets?: AccessTargets | undefined;
+  /** In place of NATS. */
+  readonly openBroker?: OpenBroker | undefined;
+}
+
+/** What the configuration names, opened; where others stand in for the systems in which access is given, without those. */
+export function openConfigured(
+  config: Config,
+  { secrets, clock, log, accessTargets, openBroker }: Omit<FollowingSettings, "inForce" | "accountOf">,
+): Omit<Following, "follow" | "close"> {
+  const known = accessTargets === undefined ? systems : systems.filter(({ members }) => members === undefined);
+  const opened = openSystems(known, config, secrets.named, openBroker);
+  const called = (name: string) => opened.all.filter((one) => one.name === name);
+  return {
+    systems: opened,
+    onCall: openOnCall(config.onCall, (name) => called(name).find(({ shifts }) => shifts !== null)?.shifts ?? null, {
+      ...{ clock, log },
+    }),
+    accessTargets: accessTargets ?? {
+      get: (name) => called(name).find(({ members }) => members !== null)?.members ?? null,
+    },
+  };
+}
+
+/** Throws when an environment variable that the configuration names is not set, naming it. */
+export function openFollowing(settings: FollowingSettings): Following {
+  const { inForce, accountOf } = settings;
+  const open = () => {
+    const opened = openConfigured(inForce(), settings);
+    return { ...opened, onCall: linkedShifts(opened.onCall, accountOf) };
+  };
+  let now = open();
+  let { digest } = inForce().policy;
+  return {
+    onCall: {
+      schedules: () => now.onCall.schedules(),
+      onShift: (name, at) => now.onCall.onShift(name, at),
+    },
+    accessTargets: { get: (name) => now.accessTargets.get(name) },
+    systems: {
+      get all() {
+        return now.systems.all;
+      },
+      instances: (system) => now.systems.instances(system),
+      logs: () => now.systems.logs(),
+      traces: () => now.systems.traces(),
+      gauges: () => now.systems.gauges(),
+      signals: () => now.systems.signals(),
+      pages: () => now.systems.pages(),
+      marks: () => now.systems.marks(),
+      tracker: () => now.systems.tracker(),
+      effects: { get: (key) => now.systems.effects.get(key) },
+    },
+    follow: () => {
+      if (digest === inForce().policy.digest) return;
+      const before = now.systems;
+      now = open();
+      ({ digest } = inForce().policy);
+      void closeSystems(before);
+    },
+    close: () => closeSystems(now.systems),
+  };
+}

@@ -1,0 +1,37 @@
+// Whether the bot could be started with a configuration: asked before anybody countersigns it.
+
+import type { Config } from "../core/config/config.ts";
+import type { AccessTargets } from "../core/ports/access-targets.ts";
+import type { Clock } from "../core/ports/clock.ts";
+import type { Log } from "../core/ports/log.ts";
+import { connect } from "../integrations/kubernetes/connect.ts";
+import { checkedCallers } from "./approval-service.ts";
+import type { Secrets } from "./base.ts";
+import { identitySecrets } from "./identity.ts";
+import { openConfigured } from "./live.ts";
+import { webhookToken } from "./webhook.ts";
+
+export interface OpenableIn {
+  readonly secrets: Secrets;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Others stand in for the systems that the configuration names. */
+  readonly standIns: { readonly targets?: AccessTargets | undefined; readonly providers: boolean };
+}
+
+/** Null, or what is missing in a sentence: a variable, a kubeconfig, a context. Calls nothing. */
+export async function whyUnopenable(
+  config: Config,
+  { secrets, clock, log, standIns }: OpenableIn,
+): Promise<string | null> {
+  try {
+    openConfigured(config, { secrets, clock, log, accessTargets: standIns.targets });
+    if (!standIns.providers && config.identity !== null) identitySecrets(config.identity, secrets);
+    webhookToken(config, secrets);
+    checkedCallers(config, secrets);
+    for (const cluster of config.clusters) await (await connect(cluster.access)).close();
+    return null;
+  } catch (error) {
+    return error instanceof Error ? error.message : "it cannot be opened.";
+  }
+}

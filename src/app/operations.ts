@@ -1,0 +1,249 @@
+// How the bot itself is watched: health, readiness and metrics on their own port, and the looks at its parts.
+import { hostname } from "node:os";
+import type { Checkpointer } from "../audit/checkpointer.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
+import type { Refusing } from "../core/parts.ts";
+import type { Clock } from "../core/ports/clock.ts";
+import type { Clusters } from "../core/ports/clusters.ts";
+import type { Health } from "../core/ports/health.ts";
+import type { Jobs } from "../core/ports/jobs.ts";
+import { noSpans, type Spans } from "../core/ports/spans.ts";
+import type { Store } from "../core/ports/store.ts";
+import type { Surface } from "../core/ports/surface.ts";
+import type { Dispatch } from "./dispatch.ts";
+import { probesOf, type Watched } from "./health/probes.ts";
+import { systemsLook } from "./health/systems.ts";
+import { heard, posted, silent, type Traffic } from "./health/traffic.ts";
+import { type HealthWatch, watchHealth } from "./health/watch.ts";
+import type { OpenClusters } from "../integrations/kubernetes/clusters.ts";
+import type { Connection } from "../integrations/slack/connect.ts";
+import type { OpenedSystems } from "../integrations/system/open.ts";
+import { measuredStore, type StoreWatch } from "./metrics/measured-store.ts";
+import { measuredSurface } from "./metrics/measured-surface.ts";
+import { type Metrics, makeMetrics } from "./metrics/registry.ts";
+import { type Sources, scrape } from "./metrics/scrape.ts";
+import { type Answers, listenForOperations } from "./operations/listen.ts";
+import { healthPath } from "./operations/messages.ts";
+import { readiness, type Standing } from "./operations/ready.ts";
+import type { WebResponse } from "../core/http/route.ts";
+import { type OpenTracing, openTracing } from "./tracing/open.ts";
+import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
+import type { Base } from "./base.ts";
+import { freeSpace } from "./free-space.ts";
+import type { Workspace } from "./slack.ts";
+import { tellOperators } from "./tell-operators.ts";
+
+export interface Operations {
+  readonly health: Health;
+  /** What its port answers. */
+  readonly paths: readonly string[];
+  measuredStore(store: Store): Store;
+  measuredSurface(surface: Surface): Surface;
+  /** Where time goes, for whoever collects traces; does nothing where nobody does. */
+  readonly spans: Spans;
+  tracedClusters(clusters: Clusters): Clusters;
+  tracedJobs(jobs: Dispatch["jobs"]): Dispatch["jobs"];
+  /** How long Slack's payload waited for its acknowledgement, in ms. */
+  acknowledged(ms: number): void;
+  /** The start takes longer because Slack does not answer: why. */
+  startWaits(why: string): void;
+  /** Everything is open: from now on it is ready, and its parts are looked at. The port; null where it was taken. */
+  serving(parts: Served): Promise<number | null>;
+  /** To be called when something changed that people are told of: the parts are looked at anew before it resolves. */
+  lookAnew(): Promise<void>;
+  /** It takes nothing more in. */
+  stopping(): void;
+}
+
+export interface Served {
+  readonly store: Store;
+  readonly workspace: Workspace;
+  readonly clusters: OpenClusters;
+  readonly jobs: Jobs;
+  readonly checkpointer: Checkpointer;
+  readonly connection: Connection;
+  readonly systems: Pick<OpenedSystems, "all">;
+  /** Why changes are refused now. */
+  readonly refusing: Refusing;
+}
+
+/** What this process saw last. */
+interface LastSeen {
+  commitFailed: boolean;
+  traffic: Traffic;
+}
+
+/**
+ * To be opened before anything else, so that a start that takes long is seen as that. Nobody waits for its thread. Throws when
+ * traces are configured and cannot be made.
+ */
+export async function openOperations(base: Base): Promise<Operations> {
+  const { clock, log, version, closing, config } = base;
+  const metrics = makeMetrics();
+  metrics.set("countersign_build_info", 1, { version, node: process.version });
+  const startedAt = clock.now();
+  let isStarting = true;
+  let notServing: Standing["notServing"] = { says: "The bot is starting.", since: startedAt };
+  let watch: HealthWatch | null = null;
+  let sources: Sources | null = null;
+  const health: Health = { parts: () => watch?.parts() ?? [] };
+  const answers: Answers = {
+    "/readyz": (query) => readiness({ notServing, parts: health.parts() }, query),
+    "/metrics": () => metricsNow(metrics, sources),
+  };
+  const listening = listenForOperations({
+    ...{ host: config.operations.host, port: config.operations.port, log },
+    compileCache: process.env.NODE_COMPILE_CACHE,
+    answers,
+  });
+  closing.add(async () => {
+    await (await listening).close();
+    metrics.close();
+  });
+  const tracing = await tracingOf(base);
+  const last: LastSeen = { commitFailed: false, traffic: silent(clock.now()) };
+  return {
+    health,
+    paths: [healthPath, ...Object.keys(answers)],
+    spans: tracing ?? noSpans,
+    ...instruments(metrics, tracing, { last, clock }),
+    startWaits(why) {
+      if (isStarting) notServing = { says: `The bot is starting and waits for Slack: ${why}.`, since: startedAt };
+    },
+    async serving(parts) {
+      sources = sourcesOf(base, parts, { health, last });
+      const probes = probesFor(base, parts, { sources, last });
+      watch = watchHealth({ probes, clock, log, tell: await tellOperators(base, parts) });
+      const watching = watch;
+      closing.add(() => watching.stop());
+      // Before the parts were looked at once, nothing is known of them.
+      void watching.look().then(() => {
+        if (isStarting) notServing = null;
+        isStarting = false;
+      });
+      return (await listening).port;
+    },
+    async lookAnew() {
+      await watch?.lookAnew();
+    },
+    stopping() {
+      if (notServing === null || isStarting) notServing = { says: "The bot is stopping.", since: clock.now() };
+      isStarting = false;
+    },
+  };
+}
+
+type Instruments = Pick<
+  Operations,
+  "acknowledged" | "measuredStore" | "measuredSurface" | "tracedClusters" | "tracedJobs"
+>;
+
+/** What is put around the parts of the bot, so that none of them knows of it. */
+function instruments(
+  metrics: Metrics,
+  tracing: OpenTracing | null,
+  { last, clock }: { readonly last: LastSeen; readonly clock: Clock },
+): Instruments {
+  const stopwatch = (): number => performance.now();
+  const watch: StoreWatch = {
+    committed: () => {
+      last.commitFailed = false;
+    },
+    unavailable: () => {
+      last.commitFailed = true;
+    },
+    posted: () => {
+      last.traffic = posted(last.traffic, clock.now());
+    },
+  };
+  const measured = {
+    acknowledged: (ms: number) => {
+      last.traffic = heard(last.traffic, clock.now());
+      metrics.observe("countersign_ack_seconds", ms / 1_000);
+    },
+    measuredSurface: (surface: Surface) => measuredSurface(surface, metrics, stopwatch),
+    measuredStore: (store: Store) => measuredStore(store, metrics, stopwatch, watch),
+  };
+  if (tracing === null) return { ...measured, tracedClusters: (clusters) => clusters, tracedJobs: (jobs) => jobs };
+  const recorded = (records: readonly AuditRecord[]): void => tracing.recorded(records);
+  return {
+    ...measured,
+    measuredSurface: (surface) => measuredSurface(tracedSurface(surface, tracing), metrics, stopwatch),
+    measuredStore: (store) => measuredStore(store, metrics, stopwatch, { ...watch, recorded }),
+    tracedClusters: (clusters) => tracedClusters(clusters, tracing),
+    tracedJobs: (jobs) => ({
+      ...jobs,
+      execute: tracedJob("execution", jobs.execute, tracing),
+      recover: tracedJob("recovery", jobs.recover, tracing),
+    }),
+  };
+}
+
+async function tracingOf({ config, secrets, version, log, closing }: Base): Promise<OpenTracing | null> {
+  const { traces } = config.operations;
+  if (traces === null) return null;
+  const headers = traces.headersEnv === null ? null : (secrets.named?.(traces.headersEnv) ?? "");
+  if (headers === "") throw new Error(`${traces.headersEnv} is not set: operations.traces needs it.`);
+  const instance = `${hostname()}-${process.pid}`;
+  const tracing = await openTracing({ ...traces, headers, version, instance, log });
+  closing.add(() => tracing.close());
+  return tracing;
+}
+
+async function metricsNow(metrics: Metrics, sources: Sources | null): Promise<WebResponse> {
+  if (sources !== null) await scrape(metrics, sources);
+  return { status: 200, headers: { "content-type": metrics.contentType }, body: await metrics.text() };
+}
+
+interface Seen {
+  readonly health: Health;
+  readonly last: LastSeen;
+}
+
+function sourcesOf({ clock, config, log }: Base, parts: Served, { health, last }: Seen): Sources {
+  const { store, clusters, jobs, checkpointer, connection } = parts;
+  const listensSince = clock.now();
+  let lostBefore = 0;
+  return {
+    ...{ clock, store, health },
+    traffic: () => last.traffic,
+    jobs: () => jobs.standing(),
+    vouched: () => checkpointer.vouched(),
+    isSealed: () => checkpointer.refusal() !== null,
+    sockets: () => connection.sockets(),
+    appSockets: () => connection.appSockets(),
+    connectedSince: () => (connection.mode === "http" ? listensSince : (connection.sockets().at(-1) ?? null)),
+    caches: () => clusters.caches(),
+    freeSpace: () => freeSpace(config),
+    newlyLostLines: () => {
+      const lost = log.lost?.() ?? 0;
+      const newly = lost - lostBefore;
+      lostBefore = lost;
+      return newly;
+    },
+  };
+}
+
+function probesFor(
+  { clock, config, database }: Base,
+  { store, workspace, clusters, jobs, checkpointer, connection, systems, refusing }: Served,
+  { sources, last }: { readonly sources: Sources; readonly last: LastSeen },
+) {
+  const isAlone = connection.mode === "http" && database === null;
+  const watched: Watched = {
+    ...{ store, clock, refusing },
+    lastCommitFailed: () => last.commitFailed,
+    queue: () => jobs.queue(),
+    oldestDueJob: async () => (await jobs.standing()).oldestDueAt,
+    tokenRefusal: workspace.reached.tokenRefusal,
+    isConnected: () => sources.connectedSince() !== null,
+    traffic: () => (isAlone ? last.traffic : null),
+    unkept: () => checkpointer.unkept(),
+    systems: systemsLook(() => systems.all, clock),
+    clusters: () => new Map([...clusters.caches()].map(([name, { asOf }]) => [name, asOf])),
+  };
+  return probesOf(
+    watched,
+    config.clusters.map((cluster) => cluster.name),
+  );
+}

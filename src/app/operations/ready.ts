@@ -1,0 +1,57 @@
+// `/readyz`: what does not work and since when, as JSON; parts may be left out of the question.
+import { partList, runbookOf } from "../../core/parts.ts";
+import { type PartHealth, partName } from "../../core/ports/health.ts";
+import type { WebResponse } from "../../core/http/route.ts";
+
+export interface Standing {
+  /** Why the process takes nothing in (it starts, or stops), or null. */
+  readonly notServing: { readonly says: string; readonly since: number } | null;
+  readonly parts: readonly PartHealth[];
+}
+
+/**
+ * 200 when everything works that was asked about. `exclude=store`, as often as wanted, leaves a part out; `exclude=cluster` all
+ * clusters, `exclude=record` whatever else stops changes alone, and `exclude=messages` a refused token of Slack's, since people are
+ * still to be told so. Whether the process serves at all cannot be left out. `changesStopped` lists each cause for which changes are
+ * refused, whatever was left out.
+ */
+export function readiness({ notServing, parts }: Standing, query: URLSearchParams): WebResponse {
+  const excluded = new Set(query.getAll("exclude"));
+  const isLeftOut = (part: PartHealth): boolean =>
+    excluded.has(part.kind) ||
+    excluded.has(partName(part)) ||
+    (isOfRecord(part) && excluded.has("record")) ||
+    (part.kind === "token" && excluded.has("messages"));
+  const notReady = [
+    ...(notServing === null ? [] : [{ part: "process", ...notServing }]),
+    ...parts
+      .filter((part) => part.says !== null && partList[part.kind].unready && !isLeftOut(part))
+      .map((part) => ({ part: partName(part), says: part.says ?? "", since: part.since })),
+  ].map(({ part, says, since }) => ({ part, since: iso(since), says }));
+  return {
+    status: notReady.length === 0 ? 200 : 503,
+    headers: { "content-type": "application/json" },
+    body: `${JSON.stringify({ notReady, changesStopped: stoppedBy(parts) })}\n`,
+  };
+}
+
+export interface Stopped {
+  readonly cause: string;
+  readonly since: string;
+  readonly says: string;
+  readonly runbook: string;
+}
+
+/** Each cause for which changes are refused now. */
+export function stoppedBy(parts: readonly PartHealth[]): readonly Stopped[] {
+  return parts
+    .filter((part) => part.stops)
+    .map((part) => ({
+      ...{ cause: partName(part), since: iso(part.since), says: part.says ?? "" },
+      runbook: runbookOf(part.kind),
+    }));
+}
+
+const isOfRecord = ({ kind }: PartHealth): boolean => kind === "checkpoints" || kind === "clock" || kind === "restart";
+
+const iso = (at: number): string => new Date(at).toISOString();

@@ -1,0 +1,98 @@
+// What the listener's thread does: answers for the main loop's life by itself, and hands on what only the main loop knows.
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { parentPort } from "node:worker_threads";
+import type { WebResponse } from "../../core/http/route.ts";
+import { beatAgeMs } from "./heartbeat.ts";
+import { type FromListener, healthPath, type ListenerOrders, type ToListener } from "./messages.ts";
+
+// An import would read each of its exports, and with them load Node's whole HTTP client: half of this thread's start.
+const { createServer } = process.getBuiltinModule("node:http");
+
+/** A supervisor and a few scrapers; whoever asks more often is turned away before the main loop hears of it. */
+const maxWaiting = 32;
+
+interface Waiting {
+  readonly response: ServerResponse;
+  readonly timer: NodeJS.Timeout;
+}
+
+const waiting = new Map<number, Waiting>();
+let lastId = 0;
+
+function say(message: FromListener): void {
+  parentPort?.postMessage(message);
+}
+
+function send(response: ServerResponse, { status, headers, body }: WebResponse): void {
+  response.writeHead(status, { ...headers, "cache-control": "no-store" });
+  response.end(body);
+}
+
+const plain = (status: number, body: string): WebResponse => ({
+  status,
+  headers: { "content-type": "text/plain" },
+  body,
+});
+
+function health(orders: ListenerOrders): WebResponse {
+  const ageMs = beatAgeMs(orders.beat);
+  if (ageMs <= orders.hungAfterMs) return plain(200, "ok\n");
+  return plain(503, `the main loop has been blocked for ${Math.round(ageMs / 1_000)} s\n`);
+}
+
+function silent(orders: ListenerOrders): WebResponse {
+  const since = new Date(Date.now() - beatAgeMs(orders.beat)).toISOString();
+  const notReady = [{ part: "main loop", since, says: "The bot's main loop is blocked." }];
+  return { status: 503, headers: { "content-type": "application/json" }, body: `${JSON.stringify({ notReady })}\n` };
+}
+
+function take(id: number): ServerResponse | null {
+  const one = waiting.get(id);
+  if (one === undefined) return null;
+  clearTimeout(one.timer);
+  waiting.delete(id);
+  return one.response;
+}
+
+function handOn(orders: ListenerOrders, path: string, query: string, response: ServerResponse): void {
+  if (waiting.size >= maxWaiting) {
+    send(response, plain(503, "too many requests at once\n"));
+    return;
+  }
+  lastId += 1;
+  const id = lastId;
+  const timer = setTimeout(() => {
+    const late = take(id);
+    if (late !== null) send(late, silent(orders));
+  }, orders.answerWithinMs);
+  waiting.set(id, { response, timer });
+  say({ kind: "ask", id, path, query });
+}
+
+function answer(orders: ListenerOrders, request: IncomingMessage, response: ServerResponse): void {
+  request.resume();
+  const [path = "", query = ""] = (request.url ?? "").split("?", 2);
+  if (request.method !== "GET") send(response, plain(405, "only GET is allowed\n"));
+  else if (path === healthPath) send(response, health(orders));
+  else if (orders.paths.includes(path)) handOn(orders, path, query, response);
+  else send(response, plain(404, "not found\n"));
+}
+
+export function serve(orders: ListenerOrders): Server {
+  const server = createServer((request, response) => answer(orders, request, response));
+  server.headersTimeout = 5_000;
+  server.requestTimeout = 10_000;
+  server.maxConnections = 128;
+  server.once("error", (error) => say({ kind: "not-listening", why: error.message }));
+  server.listen(orders.port, orders.host, () => {
+    say({ kind: "listening", port: (server.address() as AddressInfo).port });
+  });
+  return server;
+}
+
+/** The main loop's answer to what was handed on. */
+export function hear({ id, response }: ToListener): void {
+  const asked = take(id);
+  if (asked !== null) send(asked, response);
+}

@@ -1,0 +1,188 @@
+// The ports of verbs that are made of dispatch's own parts: requests, policy, catalogue.
+
+import { explain } from "../approvals/policy/explain.ts";
+import { mayEver } from "../approvals/policy/may-ever.ts";
+import { demandWords } from "../approvals/quorum/may-vote.ts";
+import { neededAtFirst, needWords } from "../approvals/quorum/needed.ts";
+import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
+import { unreadable } from "../approvals/lifecycle/unreadable.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
+import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
+import type { Person } from "../core/person.ts";
+import { procedureIn } from "../core/records/plan.ts";
+import type { Decision } from "../core/policy/policy.ts";
+import type { Ports } from "../core/ports/index.ts";
+import type { PolicyView, Requests } from "../core/ports/requests.ts";
+import type { Tx } from "../core/ports/store.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { isCovered, isOver, type Request } from "../core/records/request.ts";
+import { roleOf } from "../core/kube/role.ts";
+import { grantsPort } from "../features/access/port.ts";
+import { campaignsPort } from "../features/access-reviews/port.ts";
+import { canariesPort } from "../features/canary/port.ts";
+import { checksPort } from "../features/checks/port.ts";
+import { decideAgain } from "../dispatch/decide/decide-again.ts";
+import { decideNow } from "../dispatch/decide/decide-now.ts";
+import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
+import { readableIncidents } from "../features/incidents/readable.ts";
+import { readableSystems } from "../dispatch/decide/readable-systems.ts";
+import { couldCountersign, waitingOf } from "../dispatch/decide/standings.ts";
+import { typedIn, withIncidents } from "../dispatch/decide/with-incidents.ts";
+import type { Deps } from "../dispatch/deps.ts";
+import { drillsPort } from "../features/incidents/drills/port.ts";
+import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
+import { freezesPort } from "../dispatch/emergencies/freezes.ts";
+import { stopWatching, type Watchers } from "../dispatch/execute/verify.ts";
+import { followUpsPort } from "../features/incidents/follow-ups/port.ts";
+import type { Handling } from "../dispatch/handle.ts";
+import { incidentReportsPort } from "../features/incidents/reports/port.ts";
+import { incidentsPort } from "../features/incidents/port.ts";
+import { entryOf } from "../dispatch/parse/usage.ts";
+import { wondered } from "../dispatch/plan/wondered.ts";
+import { plannedQuestion } from "../dispatch/planned-question.ts";
+import { proceduresPort } from "../features/runbooks/port.ts";
+import { stopRun } from "../features/runbooks/steer.ts";
+import { datasetsPort } from "../features/quality/port.ts";
+import { delegationsPort } from "../dispatch/request/delegations.ts";
+import { asHalted, haltNow } from "../dispatch/request/on-hold.ts";
+import { pastChangesPort } from "../dispatch/request/past-changes.ts";
+import { transition } from "../dispatch/request/transition.ts";
+
+/** What a verb is handed that this person asks for: the clusters are the person's, so no verb could act as anybody else. */
+export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" | "shows">) => Ports;
+
+export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Handling): PortsFor {
+  const { clock, manifests, people, onCall, audit, identity, policyFile, health, systems } = deps;
+  const catalogue = { verbs: [...deps.verbs.values()].map(entryOf) };
+  const shared = {
+    clock,
+    manifests,
+    people,
+    onCall,
+    delegations: delegationsPort(deps),
+    audit,
+    identity,
+    health,
+    systems,
+    policyFile,
+    catalogue,
+    prices: (cluster: string) => deps.config.prices.find((one) => one.cluster === cluster) ?? null,
+    policy: policyView({ deps, portsFor: (person, action) => portsFor(person, action) }),
+    requests: requestsPort(deps, watchers),
+    pastChanges: pastChangesPort(deps),
+    drills: drillsPort(deps),
+    freezes: freezesPort(deps),
+    campaigns: campaignsPort(deps),
+    followUps: followUpsPort(deps),
+    incidentReports: incidentReportsPort(deps, handling),
+    incidents: incidentsPort(deps),
+    breakGlass: breakGlassPort(deps),
+    procedures: proceduresPort({ deps, portsFor: (person, action) => portsFor(person, action) }),
+  };
+  const portsFor: PortsFor = (person, { kind, name, shows = [] }) => {
+    const role = kind === "change" ? roleOf(name) : null;
+    const clusters = deps.clusters.as({ kind: "person", person, role });
+    const readable = readableIncidents(deps, shared, person);
+    return {
+      ...shared,
+      // The other verbs change an incident, and store what they found.
+      ...(kind === "read" ? readable : { incidentReports: readable.incidentReports }),
+      canaries: canariesPort(deps, person),
+      checks: checksPort(deps, person),
+      datasets: datasetsPort(deps, person),
+      systems: readableSystems(deps, person, { kind, name }),
+      grants: grantsPort(deps, () => ({ deps, portsFor, watchers })),
+      clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
+    };
+  };
+  return portsFor;
+}
+
+function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
+  const { deps } = planner;
+  return {
+    async suppose(command, person, asking) {
+      const planned = asking === undefined ? null : await plannedQuestion(planner, command, { ...asking, person });
+      const question = planned ?? (await wondered(deps, command, person));
+      if (isRefusal(question)) return question;
+      if (asking !== undefined) return withIncidents(deps, question, typedIn(asking, command.verb));
+      // Another verb asks, for a part of its own answer.
+      const { typed: _, ...part } = question;
+      return withIncidents(deps, part);
+    },
+    decide: (question) => decideNow(deps, question),
+    explain: (decision) => explain(decision),
+    opens(question) {
+      const opens = opensAt(deps.policy(), question);
+      return opens === null ? null : opensWords(opens, question.now);
+    },
+    couldCountersign: (requirement, concerned) => couldCountersign(deps.people, requirement, concerned),
+    mayEver: (verb, verbKind, person) => mayEver(deps.policy(), verb, verbKind, person, deps.verbs.get(verb)?.system),
+  };
+}
+
+/** What it needs and why; what is decided today is said beside it only where it is something else, and while it matters. */
+function becauseLines(request: Request, decision: Decision | Refusal): readonly string[] {
+  if (isCovered(request))
+    return [`It is step “${request.under.step}” of ${request.under.request}, and was approved there.`];
+  const { requirement, rules } = request;
+  const over = isOver(request);
+  const needs = over ? "It needed" : "It needs";
+  const need =
+    requirement === null
+      ? [`${needs} no approvals.`]
+      : [`${needs} ${neededAtFirst(requirement.need)}.`, ...(over ? [] : demandWords(requirement))];
+  if (isRefusal(decision)) return over ? need : [...need, decision.message];
+  const [headline = "", ...tree] = explain(decision, { rules: "deciding" });
+  if (requirement === null) return over ? need : [...need, headline, ...tree];
+  const isTheSame =
+    decision.kind === "approvals" &&
+    needWords(decision.requirement.need) === needWords(requirement.need) &&
+    decision.rules.join() === rules.join();
+  if (isTheSame) return [...need, ...tree];
+  return over ? need : [...need, `By the current policy: ${headline}`, ...tree];
+}
+
+/** What can't be read of it is what there is to say. */
+function saying(request: Request): Request {
+  if (request.isUnreadable !== true) return request;
+  const { message, hint } = unreadable(request);
+  return { ...request, says: `${message} ${hint}` };
+}
+
+function requestsPort(deps: Deps, watchers: Watchers): Requests {
+  return {
+    async get(id) {
+      const request = await deps.store.requests.get(id);
+      return request === null ? null : asHalted(saying(request), await haltNow(deps, request.requester));
+    },
+    pruned: (id) => deps.store.requests.pruned(id),
+    async list(filter) {
+      const [all, halted] = await Promise.all([deps.store.requests.list(filter), haltNow(deps)]);
+      const ofAgent = all.find(({ requester }) => requester.agent !== undefined);
+      const held = ofAgent === undefined ? null : await haltNow(deps, ofAgent.requester);
+      return all.map((request) => asHalted(saying(request), request.requester.agent === undefined ? halted : held));
+    },
+    async standing(request) {
+      if (request.isUnreadable === true) return unreadable(request);
+      const waiting = await waitingOf(deps.people, request);
+      const decision = await decideAgain(deps, request, request.plan);
+      return { ...waiting, because: becauseLines(request, decision).join("\n") };
+    },
+    async cancel(id, by, reason) {
+      // Whoever cancels a runbook means its run, and not only the watching of it.
+      const also = async (tx: Tx, { plan }: Request): Promise<null> => {
+        if (procedureIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
+        return null;
+      };
+      const cancelled = await transition(deps, id, { kind: "cancel", by, reason }, { also });
+      if (!isRefusal(cancelled)) stopWatching(watchers, id);
+      return cancelled;
+    },
+    async halted(which) {
+      const value = await deps.store.settings.get(which);
+      if (!isJsonObject(value)) return null;
+      return { by: textAt(value, "by"), at: numberAt(value, 0, "at"), reason: textAt(value, "reason") };
+    },
+  };
+}

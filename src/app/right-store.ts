@@ -1,0 +1,66 @@
+// Whether this is the store that the bot has its history in: one that lies elsewhere, or is still to be moved, is not begun anew.
+import type { Config } from "../core/config/config.ts";
+import type { Log } from "../core/ports/log.ts";
+import { hasStore, storedHead } from "../store/at-rest.ts";
+import type { AuditHead } from "../store/audit.ts";
+import { markMoved, movedFile, movedTo } from "../store/moved.ts";
+import type { ReachedDatabase } from "../store/postgres/open.ts";
+
+export interface Stores {
+  readonly config: Pick<Config, "dataDirectory" | "database">;
+  /** null: the store is a file in the data directory. */
+  readonly database: Pick<ReachedDatabase, "where" | "head" | "holds"> | null;
+  readonly log: Log;
+}
+
+interface Looked extends Pick<Stores, "config"> {
+  readonly database: Pick<ReachedDatabase, "where" | "head"> | null;
+}
+
+/** The head of the log that is to go on; null where it begins. Throws where the history lies in the other store. */
+export async function headOfRightStore(stores: Stores): Promise<AuditHead | null> {
+  const { config, database, log } = stores;
+  const { dataDirectory: directory } = config;
+  const why = await whyWrongStore(stores);
+  if (why !== null) throw new Error(why);
+  if (database === null) return storedHead(directory);
+  const there = await database.head();
+  if (there === null || movedTo(directory) !== null) return there;
+  const here = storedHead(directory);
+  // A move that was cut off at its very end, or a history that began in the database.
+  if (here === null || (await database.holds(here))) markMoved(directory, database.where);
+  else log.warn("the data directory holds a store.db that is not used", { directory, records: here.size });
+  return there;
+}
+
+/** Where the history lies and what to do, or null. */
+export async function whyWrongStore({ config, database }: Looked): Promise<string | null> {
+  const { dataDirectory: directory } = config;
+  const moved = movedTo(directory);
+  if (database === null) return moved === null ? null : movedText(config, moved);
+  if ((await database.head()) !== null) return null;
+  if (moved !== null) return emptyText(directory, moved, database.where);
+  const here = storedHead(directory);
+  return here === null ? null : toBeMovedText(directory, here, database.where);
+}
+
+export function movedText({ dataDirectory, database }: Stores["config"], where: string): string {
+  return `The store of ${dataDirectory} is in ${where}: set ${database.urlEnv} to the address of that database, then restart. ${wayBack(dataDirectory)}`;
+}
+
+function wayBack(directory: string): string {
+  if (hasStore(directory)) return "To use the store.db that is there instead, remove store.moved.";
+  const before = movedFile(directory);
+  if (before === null) return beginAnew;
+  return `To go back to the state before the migration, rename ${before} there to store.db and remove store.moved.`;
+}
+
+function toBeMovedText(directory: string, { size }: AuditHead, where: string): string {
+  return `${directory} holds ${size} audit log entries, and the database ${where} is empty. To copy them there: countersign migrate-to-postgres. ${beginAnew}`;
+}
+
+function emptyText(directory: string, moved: string, where: string): string {
+  return `The store of ${directory} is in ${moved}, but the database ${where} is empty: set the address of the right one. ${beginAnew}`;
+}
+
+const beginAnew = "To start with an empty store, set dataDirectory and audit.checkpoints to two empty directories.";

@@ -1,0 +1,57 @@
+// `POST /admission/CLUSTER`: Kubernetes' AdmissionReview. Anybody can ask, so a refusal tells nothing of any request.
+
+import type { JsonObject } from "../../core/json/json.ts";
+import { isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { requestAnnotation } from "../../core/kube/kube.ts";
+import { jsonLimits } from "../../core/json/read-json.ts";
+import { readLargeJson } from "../../core/json/read-large-json.ts";
+import type { Admission } from "../../dispatch/admission.ts";
+import { isAdmitted } from "../../dispatch/admission.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Route } from "../../core/http/route.ts";
+import { plain } from "../../core/http/route.ts";
+
+export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly Route[] {
+  const { http, clusters, command } = deps.config;
+  const status = {
+    code: 403,
+    reason: "Forbidden",
+    message: `No approved plan makes exactly this change now. Request it in Slack: ${command} help`,
+  };
+  return (http.admissionWebhook ? clusters : []).map(({ name }) => ({
+    method: "POST",
+    path: `/admission/${name}`,
+    // The object before and after, of 3 MB each at most.
+    maxBodyBytes: 7 * 1024 * 1024,
+    async answer({ body }) {
+      const read = await readLargeJson(body, jsonLimits.outsideSystem);
+      if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
+      const review = read.kind === "json" ? mapAt(read.value, "request") : {};
+      const uid = textAt(review, "uid");
+      if (uid === "") return plain(400, "the body is no AdmissionReview\n");
+      const allowed = await isAdmitted(deps, admissionOf(name, review));
+      const response = { uid, allowed, ...(allowed ? {} : { status }) };
+      return {
+        status: 200,
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response }),
+      };
+    },
+  }));
+}
+
+function admissionOf(cluster: string, review: JsonObject): Admission {
+  const { object, oldObject } = review;
+  return {
+    cluster,
+    claim: textAt(review, "userInfo", "extra", requestAnnotation, 0),
+    operation: textAt(review, "operation"),
+    group: textAt(review, "resource", "group"),
+    resource: textAt(review, "resource", "resource"),
+    subresource: textAt(review, "subResource"),
+    namespace: textAt(review, "namespace"),
+    name: textAt(review, "name"),
+    before: isJsonObject(oldObject) ? oldObject : null,
+    after: isJsonObject(object) ? object : null,
+  };
+}

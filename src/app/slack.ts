@@ -1,0 +1,69 @@
+// Slack, reached: who the bot is there, who the people are, and which channels the configuration names.
+import { restrictingGroups } from "../approvals/policy/restricting.ts";
+import { groupsBelow } from "../core/policy/groups.ts";
+import { isRefusal } from "../core/refusal.ts";
+import { type Reached, reachSlack, type SlackSettings } from "../integrations/slack/connect.ts";
+import { directChannels } from "../integrations/slack/direct-channels.ts";
+import { type Directory, makeDirectory } from "../integrations/slack/directory.ts";
+import { untilAnswered, type Waits } from "../integrations/slack/until-answered.ts";
+import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
+import type { Base } from "./base.ts";
+
+export interface Workspace {
+  readonly reached: Reached;
+  readonly people: Directory;
+  /** The direct message channel with a person. Throws when Slack does not answer. */
+  readonly directChannel: (userId: string) => Promise<string>;
+  readonly channels: { readonly approvals: string; readonly audit: string };
+}
+
+/**
+ * Waits for as long as Slack does not answer. Throws Slack's error when the token is refused, and names a configured channel that the
+ * bot does not see.
+ */
+export async function openWorkspace(base: Base, waits: Waits): Promise<Workspace> {
+  const { config, clock, log } = base;
+  const patient = { clock, log, waits };
+  const pictures = openPictures(clock);
+  base.closing.add(() => pictures.close());
+  const reached = await reachSlack(settingsOf(base, pictures), patient);
+  const people = makeDirectory({
+    api: reached.clients.lookup,
+    home: reached.home,
+    clock,
+    log,
+    groups: () => base.inForce().policy.groups,
+    groupMaxAgeMs: () => base.inForce().limits.slackGroupCacheTtlMs,
+    restricting: () => {
+      const { policy } = base.inForce();
+      return new Set([...restrictingGroups(policy)].flatMap((name) => groupsBelow(policy.groups, name)));
+    },
+  });
+  const idOf = async (name: string): Promise<string> => {
+    const id = await untilAnswered(patient, () => people.channelId(name));
+    if (isRefusal(id)) throw new Error(`${id.message} ${id.hint}`);
+    return id;
+  };
+  const approvals = await idOf(config.channels.approvals);
+  const directChannel = directChannels(reached.clients.lookup);
+  return {
+    reached,
+    people,
+    directChannel,
+    channels: { approvals, audit: await idOf(config.channels.audit) },
+  };
+}
+
+function settingsOf({ config, secrets }: Base, pictures: Pictures): SlackSettings {
+  return {
+    botToken: secrets.botToken,
+    ...(secrets.appToken === null ? {} : { appToken: secrets.appToken }),
+    ...(secrets.signingSecret === null ? {} : { signingSecret: secrets.signingSecret }),
+    ...(secrets.apiUrl === null ? {} : { apiUrl: secrets.apiUrl }),
+    port: config.http.port,
+    host: config.http.host,
+    command: config.command,
+    maxFileBytes: config.limits.manifestBytes,
+    draw: (picture) => pictures.draw(picture),
+  };
+}

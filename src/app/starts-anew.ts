@@ -1,0 +1,30 @@
+// Whether what was accepted since the start can rule only after another one, and which keys make it so.
+import { meaningOfParts } from "../config/countersigned.ts";
+import type { Config } from "../core/config/config.ts";
+import type { JsonObject } from "../core/json/json.ts";
+import { startParts } from "../core/policy/policy-sections.ts";
+import { type Refusal, refuse } from "../core/refusal.ts";
+import { fieldDifferences } from "../kubernetes/diff.ts";
+
+const keysShown = 4;
+
+/**
+ * Two issuers cannot both say who somebody is, nor two mappings what they may: until the bot has started anew nothing is changed
+ * under either.
+ */
+export function heldBack(started: Config, accepted: Config): Refusal | null {
+  // Asked before every change, and mostly of one and the same.
+  if (started.policy.digest === accepted.policy.digest) return null;
+  const keys = fieldDifferences(meant(started.policySource), meant(accepted.policySource)).map(({ path }) => path);
+  if (keys.length === 0) return null;
+  const more = keys.length > keysShown ? ` and ${keys.length - keysShown} more` : "";
+  return refuse(
+    "starting-anew",
+    `Changes are refused until the bot has restarted to apply new settings (${keys.slice(0, keysShown).join(", ")}${more}).`,
+    "It restarts by itself: try again in a few seconds. If it does not, its admin must restart it.",
+  );
+}
+
+function meant(source: JsonObject): JsonObject {
+  return startParts(meaningOfParts(source));
+}

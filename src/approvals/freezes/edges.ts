@@ -1,0 +1,34 @@
+// Moments at which a rule or a freeze may begin or end to match: windows, hours, days of calendars, expressions over `now`.
+import type { Freeze, Match } from "../../core/policy/policy.ts";
+import { turnsOf } from "../cel/turns.ts";
+import { beginnings, midnights, type Span } from "./local-time.ts";
+
+export interface Edge {
+  readonly at: number;
+  readonly zone: string;
+}
+
+/** In no order, and some of them twice. */
+export function edgesOf(match: Match, span: Span): readonly Edge[] {
+  const { hours = [], outside = [], calendars = [], outsideCalendars = [], if: condition } = match;
+  return [
+    ...[...hours, ...outside].flatMap((each) => beginnings(each, span).map((at) => ({ at, zone: each.zone }))),
+    ...[...calendars, ...outsideCalendars].flatMap((each) =>
+      midnights(each, span).map((at) => ({ at, zone: each.zone })),
+    ),
+    ...(condition === undefined ? [] : turnsOf(condition, span).map((at) => ({ at, zone: condition.zone }))),
+  ];
+}
+
+export function edgesOfWindow(window: Freeze["window"], span: Span): readonly Edge[] {
+  switch (window.kind) {
+    case "between":
+      return [window.from, window.until].map((at) => ({ at, zone: "UTC" }));
+    case "weekly":
+      return beginnings(window, span).map((at) => ({ at, zone: window.zone }));
+    case "calendars":
+      return window.calendars.flatMap((each) => midnights(each, span).map((at) => ({ at, zone: each.zone })));
+    default:
+      return window satisfies never;
+  }
+}

@@ -1,0 +1,42 @@
+// When a freeze begins and ends next: for telling people, never for deciding.
+import type { Freeze } from "../../core/policy/policy.ts";
+import { type TimeWindow, windowsOf } from "./calendar-windows.ts";
+import { isInForce, turnOf } from "./freeze.ts";
+
+export interface Times {
+  readonly inForce: boolean;
+  /** null while it is in force, and when it never begins again. */
+  readonly begins: number | null;
+  readonly ends: number | null;
+}
+
+/** How many of a calendar's next windows people are told. */
+const told = 4;
+
+/** Of one of calendars, its windows, the one in force included; none of others, whose times say it all. */
+export function windowsToCome(window: Freeze["window"], now: number): readonly TimeWindow[] {
+  return window.kind === "calendars" ? windowsOf(window.calendars, now).slice(0, told) : [];
+}
+
+/** Whose clock its times are told by: null where calendars of several zones meet, or it has none of its own. */
+export function zoneOf(window: Freeze["window"]): string | null {
+  if (window.kind === "between") return null;
+  if (window.kind === "weekly") return window.zone;
+  const zones = new Set(window.calendars.map(({ zone }) => zone));
+  return zones.size === 1 ? ([...zones][0] ?? null) : null;
+}
+
+export function timesOf(window: Freeze["window"], now: number): Times {
+  const inForce = isInForce(window, now);
+  if (window.kind === "between") {
+    if (now >= window.until) return { inForce, begins: null, ends: null };
+    return { inForce, begins: inForce ? null : window.from, ends: window.until };
+  }
+  if (window.kind === "calendars") {
+    const [next] = windowsOf(window.calendars, now);
+    return { inForce, begins: inForce ? null : (next?.from ?? null), ends: next?.until ?? null };
+  }
+  const next = turnOf(window, now);
+  if (inForce) return { inForce, begins: null, ends: next.at };
+  return { inForce, begins: next.at, ends: next.at === null ? null : turnOf(window, next.at).at };
+}

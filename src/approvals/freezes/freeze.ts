@@ -1,0 +1,91 @@
+// Is a window in force now, and when does that change? Evaluated when a change is asked for and again when it is executed.
+import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
+import { passedAt, reachedAt, zonedAt } from "../../core/time/zone.ts";
+
+const minuteMs = 60_000;
+const dayMs = 24 * 60 * minuteMs;
+
+/** From the first moment on, until before the last one. */
+export function isInForce(window: Freeze["window"], now: number): boolean {
+  switch (window.kind) {
+    case "between":
+      return now >= window.from && now < window.until;
+    case "weekly":
+      return isWithin(window, now);
+    case "calendars":
+      return window.calendars.some((calendar) => isOnCalendar(calendar, now));
+    default:
+      return window satisfies never;
+  }
+}
+
+/** Whether a moment is within weekly hours, and when that changes next; null: never. */
+export interface Turn {
+  readonly isWithin: boolean;
+  readonly at: number | null;
+}
+
+/** Hours that a change of the clocks skips come again a week later. */
+const daysAhead = 15;
+
+export function turnOf(hours: WeeklyWindow, now: number): Turn {
+  const next = spansOf(hours, { from: now, days: daysAhead }).find(({ until }) => until > now);
+  if (next === undefined) return { isWithin: false, at: null };
+  if (next.from > now) return { isWithin: false, at: next.from };
+  // Who is within for a whole week is so always.
+  return { isWithin: true, at: next.until > now + 8 * dayMs ? null : next.until };
+}
+
+export function isWithin(hours: WeeklyWindow, now: number): boolean {
+  return spansOf(hours, { from: now, days: 0 }).some(({ from, until }) => from <= now && now < until);
+}
+
+export interface Open {
+  readonly from: number;
+  readonly until: number;
+}
+
+/**
+ * Weekly hours as moments, in order, those that touch as one: all that begin or end within so many days. Each lasts from the first
+ * to the last moment at which the clocks show a time within it, so that a night in which they go back has no gap. Hours that end
+ * before they begin go past midnight.
+ */
+export function spansOf(hours: WeeklyWindow, of: { readonly from: number; readonly days: number }): readonly Open[] {
+  const { zone, fromMinute, untilMinute } = hours;
+  const { date } = localTime(of.from, zone);
+  const spans: Open[] = [];
+  for (let day = -1; day <= of.days + 1; day += 1) {
+    const midnight = Date.parse(`${date}T00:00:00Z`) + day * dayMs;
+    if (!hours.days.includes(new Date(midnight).getUTCDay() || 7)) continue;
+    const end = midnight + (fromMinute < untilMinute ? 0 : dayMs);
+    const from = reachedAt(midnight + fromMinute * minuteMs, zone);
+    const until = passedAt(end + untilMinute * minuteMs, zone);
+    const last = spans.at(-1);
+    if (from >= until) continue;
+    if (last === undefined || last.until < from) spans.push({ from, until });
+    else spans.splice(-1, 1, { from: last.from, until: Math.max(last.until, until) });
+  }
+  return spans;
+}
+
+/** Dates are written so that their order is that of their texts. */
+export function isOnCalendar({ zone, days }: Calendar, now: number): boolean {
+  const { date } = localTime(now, zone);
+  return days.some(({ from, until }) => from <= date && date <= until);
+}
+
+export interface LocalTime {
+  /** `2026-12-24` */
+  readonly date: string;
+  /** ISO weekday: Monday is 1. */
+  readonly day: number;
+  /** Since local midnight, by the clock on the wall. */
+  readonly minute: number;
+}
+
+/** Throws RangeError for a zone that does not exist. */
+export function localTime(now: number, zone: string): LocalTime {
+  const { year, month, day, minute } = zonedAt(now, zone);
+  const midnight = new Date(Date.UTC(year, month - 1, day));
+  return { date: midnight.toISOString().slice(0, 10), day: midnight.getUTCDay() || 7, minute };
+}

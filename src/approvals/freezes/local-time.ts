@@ -1,0 +1,36 @@
+// Moments by the clock on the wall: when hours and days begin and end, in their zone.
+import type { Calendar, WeeklyWindow } from "../../core/policy/policy.ts";
+import { reachedAt } from "../../core/time/zone.ts";
+import { localTime, spansOf } from "./freeze.ts";
+
+const dayMs = 86_400_000;
+const minuteMs = 60_000;
+
+export interface Span {
+  readonly from: number;
+  readonly days: number;
+}
+
+/** Each moment of a span at which weekly hours begin or end. */
+export function beginnings(hours: WeeklyWindow, span: Span): readonly number[] {
+  return spansOf(hours, span).flatMap(({ from, until }) => [from, until]);
+}
+
+/** Each midnight of a span at which a day of a calendar begins, or the day after it. */
+export function midnights(calendar: Calendar, span: Span): readonly number[] {
+  const last = span.from + span.days * dayMs;
+  return calendar.days
+    .flatMap(({ from, until }) => [momentOf(from, 0, calendar.zone), momentOf(until, 24 * 60, calendar.zone)])
+    .filter((moment) => moment >= span.from && moment <= last);
+}
+
+/** Each day of a span by the zone's own calendar, with the one before and the one after. */
+export function datesOf(zone: string, { from, days }: Span): readonly string[] {
+  const dates = Array.from({ length: days + 2 }, (_, index) => localTime(from + (index - 1) * dayMs, zone).date);
+  return [...new Set(dates)];
+}
+
+/** When the clocks of a zone first show that time on that day; where they jump over it, right after the jump. */
+export function momentOf(date: string, minute: number, zone: string): number {
+  return reachedAt(Date.parse(`${date}T00:00:00Z`) + minute * minuteMs, zone);
+}

@@ -1,2 +1,0 @@
-// Names with stars, as policies write them.
-export { covers, fits, fitsAny } from "../core/glob.ts";

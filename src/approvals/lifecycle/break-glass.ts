@@ -1,0 +1,64 @@
+// Break-glass in the life of a request: from waiting to approved without its missing votes, for exactly what was shown.
+
+import type { BrokenGlass } from "../../core/records/break-glass.ts";
+import { refOf } from "../../core/person.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Request, standingGlass } from "../../core/records/request.ts";
+import { audit } from "./audit-drafts.ts";
+import { neverAnAgent } from "../policy/break-glass.ts";
+import type { LifeContext, LifeEvent } from "./events.ts";
+import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
+import type { Stepped } from "./life.ts";
+import { againWords, detailsOf } from "./words.ts";
+import { startAt } from "./planned-start.ts";
+import { countingVotes, stillNeeded } from "../quorum/who-counts.ts";
+
+type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
+
+/** Whether this person may is decided before; here is held what no permission can give: another plan, or one that was denied. */
+export function breakGlass(request: Request, event: Of<"break-glass">, context: LifeContext): Stepped | Refusal {
+  const refusal = notBreakable(request, event, context);
+  if (refusal !== null) return refusal;
+  const { now, standings } = context;
+  const { by, reason, throughFreezes } = event;
+  const startWithinMs = Math.min(event.startWithinMs, request.requirement?.startWithinMs ?? freeStartWithinMs);
+  const startsAt = startAt(request.plan, now);
+  const startBy = startsAt + startWithinMs;
+  const glass: BrokenGlass = {
+    ...{ by: refOf(by), at: now, reason, throughFreezes, voidedAt: null },
+    ...{ version: request.version, digest: request.plan.digest },
+    skipped: stillNeeded(request, standings),
+  };
+  const next: Request = {
+    ...request,
+    ...{ state: "approved", quorumAt: now, startBy, onHold: false, brokenGlass: glass },
+    says: `${by.name} used break-glass; it starts without ${glass.skipped}`,
+  };
+  const details = { reason, skipped: glass.skipped, title: request.plan.title, startBy, throughFreezes };
+  const used = audit("breakglass.used", next, { by, details });
+  return { request: next, effects: [used, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }] };
+}
+
+function notBreakable(request: Request, event: Of<"break-glass">, { now, standings }: LifeContext): Refusal | null {
+  if (request.requester.agent !== undefined) return neverAnAgent();
+  if (request.state === "executing" || request.state === "verifying")
+    return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
+  if (request.state === "approved")
+    return standingGlass(request) === null
+      ? refuse("already-so", `${request.id} has its approvals and starts by itself.`, detailsOf(request))
+      : refuse("already-so", `Break-glass is already used on ${request.id}.`, detailsOf(request));
+  if (now >= request.expiresAt) return refuse("expired", `${request.id} has expired.`, againWords(request));
+  if (event.version !== request.version || event.digest !== request.plan.digest)
+    return refuse(
+      "stale-card",
+      `${request.id} changed: you confirmed version ${event.version}, and it is now version ${request.version}.`,
+      `Read the new plan and confirm again: \`/ops breakglass ${request.id} because …\``,
+    );
+  const [denial] = countingVotes(request, "deny", standings);
+  if (denial === undefined) return null;
+  return refuse(
+    "breakglass-denied",
+    `${denial.voter.name} denied ${request.id} (“${denial.reason ?? "no reason given"}”). Break-glass can't override a denial.`,
+    `Talk to ${denial.voter.name}, who can take the vote back on the card.`,
+  );
+}

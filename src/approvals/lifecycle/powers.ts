@@ -1,0 +1,58 @@
+// A request whose incident no longer relaxes it needs the usual approvals too. The votes that it has still count.
+import type { Powers } from "../../core/records/incident-powers.ts";
+import type { Decision } from "../../core/policy/policy.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { audit } from "./audit-drafts.ts";
+import type { Effect, LifeContext } from "./events.ts";
+import { expireJob } from "./jobs.ts";
+import type { Stepped } from "./life.ts";
+import { counted } from "./votes.ts";
+import { detailsOf } from "./words.ts";
+import { nextStageJob } from "./rings.ts";
+import { covers } from "../policy/steps.ts";
+import { meetingEach } from "../policy/strictest.ts";
+
+/** A request under way must satisfy the policy that it was asked under and the one in force now. */
+export function underBoth(request: Request, decision: Decision): Request {
+  if (decision.kind !== "approvals") return request;
+  const requirement =
+    request.requirement === null ? decision.requirement : meetingEach(request.requirement, decision.requirement);
+  const powers = powersAfter(request, decision);
+  return {
+    ...request,
+    requirement,
+    rules: [...new Set([...request.rules, ...decision.rules])],
+    ...(powers && { powers }),
+  };
+}
+
+/** What the card must say now; null where that is the same. After a downgrade another incident rule may take over. */
+export function powersAfter({ powers, requirement }: Request, decision: Decision): Powers | null {
+  if (powers?.isUsed !== true || decision.kind !== "approvals") return null;
+  const now = decision.powers;
+  if (now?.isUsed === true) return now.says === powers.says && covers(requirement, decision.requirement) ? null : now;
+  return {
+    incident: powers.incident,
+    isUsed: false,
+    says: now?.says ?? `No rule for ${powers.incident} applies any more.`,
+  };
+}
+
+export function decidedAgain(request: Request, decision: Decision, context: LifeContext): Stepped | Refusal {
+  const powers = powersAfter(request, decision);
+  if (powers === null || (request.state !== "pending" && request.state !== "approved"))
+    return refuse("already-so", `${request.id} needs the same approvals as before.`, detailsOf(request));
+  const stepped = counted(underBoth(request, decision), [], context);
+  const next = stepped.request;
+  if (next.state !== "pending" || (decision.kind === "approvals" && covers(request.requirement, decision.requirement)))
+    return stepped;
+  const says = `${powers.says} ${request.id} now needs ${next.says}.`;
+  const effects: readonly Effect[] = [
+    audit("execution.refused", next, { outcome: "refused", details: { refusal: "not-eligible", says } }),
+    { kind: "tell", whom: [request.requester], says },
+    expireJob(next, next.expiresAt),
+    nextStageJob(next, context.now),
+  ];
+  return { request: next, effects: [...effects, ...stepped.effects] };
+}

@@ -1,0 +1,22 @@
+// Sentences that several steps of a request's life share: where to see it, how to ask again, why nothing starts.
+import { type HaltSetting, haltWords } from "../../core/records/halt.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+
+export function detailsOf({ id }: Pick<Request, "id">): string {
+  return `See how it stands: \`/ops request ${id}\``;
+}
+
+export function againWords({ id }: Pick<Request, "id">): string {
+  return `Request the change again. What it was: \`/ops request ${id}\``;
+}
+
+/** "denied by ben", "expired: nobody approved it in time" */
+export function endWords({ state, says }: Pick<Request, "state" | "says">): string {
+  return says === "" || says.startsWith(state) ? says || state : `${state}, ${says}`;
+}
+
+export function haltedNow(which: HaltSetting): Refusal {
+  const { what, unhalt } = haltWords[which];
+  return refuse("halted", `${what} are halted.`, `To continue: \`/ops ${unhalt} because REASON\``);
+}

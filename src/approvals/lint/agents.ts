@@ -1,0 +1,70 @@
+// What a policy says about agents: can `agents.approvers` approve, and can each rule about agents have an effect?
+
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import { asGroupName, type GroupName } from "../../core/ids.ts";
+import type { Match, Policy, Rule } from "../../core/policy/policy.ts";
+import { needProblems } from "./need.ts";
+import { fits } from "../policy/glob.ts";
+
+type Path = PolicyProblem["path"];
+
+export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
+  const { rules, freezes } = facts.policy;
+  return [
+    ...approverProblems(facts.policy),
+    ...rules.flatMap((rule, index) => {
+      const path = ["policy", "rules", index, "when", "agent"];
+      return wordProblems(rule.match, path, facts) ?? warning(path, whyIdle(rule, rules));
+    }),
+    ...freezes.flatMap(({ match }, index) => {
+      const path = ["policy", "freezes", index, "when", "agent"];
+      return wordProblems(match, path, facts) ?? warning(path, match.agent === false ? notOnlyPeople : null);
+    }),
+  ];
+}
+
+/** A single approver is only warned of: they may have no agent themselves. */
+function approverProblems({ agents, groups }: Policy): readonly PolicyProblem[] {
+  if (agents === undefined) return [];
+  const askedBy = (askers: readonly GroupName[]) =>
+    needProblems(agents.atLeast, ["agents", "approvers"], { groups, askers });
+  const ofOthers = askedBy([asGroupName("(no group)")]);
+  return ofOthers.length > 0 ? ofOthers : askedBy([]).map((problem) => ({ ...problem, isWarning: true }));
+}
+
+const notOnlyPeople = "“agent: false” has no effect here: what stops a person stops their agent too";
+
+function warning(path: Path, says: string | null): readonly PolicyProblem[] {
+  return says === null ? [] : [{ path, says, isWarning: true }];
+}
+
+/** null where nothing is wrong with the words. */
+function wordProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] | null {
+  if (agent === undefined || agent === false) return null;
+  const ids = agent === true ? [] : agent;
+  // YAML reads `yes` as a text. As a client id it would match nobody, and a denial would deny nothing.
+  const word = ids.find((id) => /^(true|false|yes|no|on|off|all|any|none)$/i.test(id));
+  if (word !== undefined)
+    return [{ path, says: `“${word}” is no client id; write true or false, without quotes`, came: word }];
+  if (facts.policy.agents === undefined)
+    return warning(path, "This never matches: without the section “agents”, no agent is let in");
+  const { clients = [] } = facts;
+  const id = clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => fits(one, known)));
+  if (id === undefined) return null;
+  return [{ path, says: `There is no client id “${id}” in agents.clients`, came: id, known: clients, isWarning: true }];
+}
+
+/** Only what is certain is said. */
+function whyIdle({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
+  if (match.agent === undefined) return null;
+  if (match.agent === false) return effect.kind === "deny" && replaces === null ? notOnlyPeople : null;
+  if (effect.kind !== "allow" || limits !== undefined) return null;
+  const isGap = (other: Rule) => other.effect.kind !== "deny" && (other.match.agent === false || asksByCel(other));
+  const isLifted = (other: Rule) => other.name === replaces && (other.match.agent !== undefined || asksByCel(other));
+  if (rules.some((other) => isGap(other) || isLifted(other))) return null;
+  return "This rule has no effect: an agent may do only what its person may, and its changes always need an approval. To limit agents, write a rule with “deny” or “approvals”";
+}
+
+function asksByCel({ match }: Rule): boolean {
+  return /\b(agent|client)\b/.test(match.if?.expression ?? "");
+}

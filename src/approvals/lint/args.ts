@@ -1,0 +1,61 @@
+// Arguments that a rule names: does a verb have them, and can their values ever be typed?
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import type { Match } from "../../core/policy/policy.ts";
+import { argumentDomains } from "../cel/types.ts";
+import { fits, fitsAny } from "../policy/glob.ts";
+import { domainWords, knownWords } from "./known-words.ts";
+import { spelled } from "../policy/spelled.ts";
+
+type Path = readonly (string | number)[];
+
+/** A rule about an argument that no verb of it has would match nothing, silently. */
+export function argNameProblems(
+  { args, verbs }: Pick<Match, "args" | "verbs">,
+  path: Path,
+  { params }: PolicyFacts,
+): readonly PolicyProblem[] {
+  if (params === undefined) return [];
+  const concerned = Object.entries(params).filter(([verb]) => verbs.length === 0 || fitsAny(verbs, verb));
+  const known = [...new Set(concerned.flatMap(([, names]) => names))].sort();
+  return Object.keys(args).flatMap((name) =>
+    known.includes(name) ? [] : [{ path: [...path, name], says: `There is no argument “${name}”`, came: name, known }],
+  );
+}
+
+/** A value that nobody can type matches nothing. */
+export function argValueProblems(args: Match["args"], path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  return Object.entries(args).flatMap(([name, values]) =>
+    values.flatMap((value, index) => {
+      const problem = valueProblem(name, value, facts);
+      return problem === null
+        ? []
+        : [{ path: [...path, name, index], came: value, isWarning: true as const, ...problem }];
+    }),
+  );
+}
+
+/** null where it is right, or cannot be known. */
+export function valueProblem(
+  name: string,
+  value: string,
+  facts: PolicyFacts,
+): Pick<PolicyProblem, "says" | "known"> | null {
+  const domain = argumentDomains[name];
+  const known = domain === undefined ? null : knownWords(domain, facts);
+  if (domain !== undefined && known !== null)
+    return known.some((one) => fits(spelled(name, value), one))
+      ? null
+      : { says: `There is no ${domainWords[domain]} “${value}”`, known };
+  const form = forms[name];
+  if (form === undefined || value.includes("*") || form.is.test(value)) return null;
+  return { says: `“${value}” is no ${form.what}; write it like ${form.example}` };
+}
+
+const person = { what: "member id of Slack", is: /^(me|@?[UW][A-Z0-9]{2,})$/, example: "@U024BE7LH, or me" };
+const replicas = { what: "number", is: /^\d+$/, example: "5" };
+const forms: Readonly<Record<string, { readonly what: string; readonly is: RegExp; readonly example: string }>> =
+  Object.assign(Object.create(null) as Record<string, never>, {
+    person,
+    replicas,
+    for: { what: "duration", is: /^\d{1,6}[smhd]$/, example: "30m or 2h" },
+  });

@@ -1,0 +1,10 @@
+// Rules about CI results are for changes.
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import type { Rule } from "../../core/policy/policy.ts";
+import { isForChanges } from "./incident.ts";
+
+export function ciProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
+  if (rule.match.ci === undefined || isForChanges(rule, facts)) return [];
+  const says = `Rule “${rule.name}” asks about a CI result, which counts only for changes. Write “actions: change”`;
+  return [{ path: ["policy", "rules", index, "when"], says }];
+}

@@ -1,0 +1,20 @@
+// Rules about a gate are for changes, and name a cluster and an account that exist.
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import type { Rule } from "../../core/policy/policy.ts";
+import { datasetIn } from "../../core/records/quality.ts";
+import { isForChanges } from "./incident.ts";
+
+export function gateProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
+  const { quality } = rule.match;
+  if (quality === undefined) return [];
+  const { cluster } = datasetIn(quality.dataset);
+  const clusters: readonly string[] = facts.clusters.map(({ name }) => name);
+  const isAccount = quality.account === undefined || facts.accounts?.includes(quality.account) !== false;
+  return [
+    ...(isForChanges(rule, facts) ? [] : ["asks about a gate, which counts only for changes. Write “actions: change”"]),
+    ...(clusters.includes(cluster)
+      ? []
+      : [`names the unknown cluster “${cluster}”. Write one of ${clusters.join(", ")}`]),
+    ...(isAccount ? [] : [`names the unknown account “${quality.account}”. Add it under “accounts”`]),
+  ].map((says) => ({ path: ["policy", "rules", index, "when", "quality"], says: `Rule “${rule.name}” ${says}` }));
+}

@@ -1,0 +1,40 @@
+// Can an `if` be read, does it name what exists, and can it ever be true?
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import type { Match } from "../../core/policy/policy.ts";
+import { alwaysGives } from "../cel/constant.ts";
+import { readExpression } from "../cel/expression.ts";
+import { type AskedWord, typeCheck } from "../cel/type-check.ts";
+import { kindProblems } from "./kinds.ts";
+import { domainWords, knownWords } from "./known-words.ts";
+
+type Path = readonly (string | number)[];
+
+export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  if (match.if === undefined) return [];
+  const { expression } = match.if;
+  const read = readExpression(expression);
+  if (read.kind === "bad")
+    return [{ path, says: `This CEL expression cannot be used: ${read.says}`, came: expression }];
+  const { problems, asked } = typeCheck(read.expression.root);
+  if (problems.length > 0)
+    return distinct(
+      problems.map(({ says, ...more }) => ({ path, says: `This CEL expression cannot be used: ${says}`, ...more })),
+    );
+  if (alwaysGives(read.expression.root) === false)
+    return [{ path, says: "This CEL expression is never true, so the rule is never reached", came: expression }];
+  return distinct(asked.flatMap((one) => wordProblems(one, path, facts)));
+}
+
+/** Kinds and arguments are warned of: policies that compare with unknown ones have always been loaded. */
+function wordProblems({ domain, word, isTyped }: AskedWord, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  if (domain === "kind")
+    return word === "" ? [] : kindProblems(word, path).map((problem) => ({ ...problem, isWarning: true as const }));
+  const known = knownWords(domain, facts);
+  if (known === null || known.includes(word)) return [];
+  const says = `There is no ${domainWords[domain]} “${word}” to compare with`;
+  return [{ path, says, came: word, known, ...(isTyped ? { isWarning: true as const } : {}) }];
+}
+
+function distinct(problems: readonly PolicyProblem[]): readonly PolicyProblem[] {
+  return [...new Map(problems.map((problem) => [problem.says, problem])).values()];
+}

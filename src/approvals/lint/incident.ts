@@ -1,0 +1,52 @@
+// Rules about incidents: they are for changes, and none lets the requester act alone.
+
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import { severities } from "../../core/records/incident.ts";
+import type { Rule } from "../../core/policy/policy.ts";
+import { fits } from "../policy/glob.ts";
+import { relaxes } from "../policy/match-incident.ts";
+
+export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
+  const path = ["policy", "rules", index];
+  const { name, match, effect } = rule;
+  if (match.incident === undefined) {
+    const bound = effect.kind === "allow" ? relaxingBelow(rule, facts.policy.rules) : undefined;
+    if (bound === undefined) return [];
+    const says = `Rule “${name}” needs no approval, and its “replaces” leads to the incident rule “${bound.name}”. Ask for an approval, or replace “${bound.replaces}” directly`;
+    return [{ path: [...path, "replaces"], says }];
+  }
+  const problems: PolicyProblem[] = match.incident.flatMap((came, at) =>
+    severities.includes(came)
+      ? []
+      : [{ path: [...path, "when", "severity", at], says: `There is no severity “${came}”`, came, known: severities }],
+  );
+  if (effect.kind === "allow")
+    problems.push({
+      path: [...path, "allow"],
+      says: `Rule “${name}” would let the requester act alone in an incident, and anybody can declare one. Write “approvals” with a count of at least 1`,
+    });
+  if (!isForChanges(rule, facts))
+    problems.push({
+      path: [...path, "when"],
+      says: `Rule “${name}” asks about an incident, which counts only for changes. Write “actions: change”`,
+    });
+  return problems;
+}
+
+export function isForChanges(
+  { match: { verbs, verbKinds } }: Rule,
+  { verbs: all, changing = all }: PolicyFacts,
+): boolean {
+  if (verbKinds.length > 0) return verbKinds.every((kind) => kind === "change");
+  return verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((one) => fits(one, verb)));
+}
+
+/** An exception from a rule that restricts is fine: it gives nothing that depends on an incident. */
+function relaxingBelow(rule: Rule, rules: readonly Rule[]): Rule | undefined {
+  const chain = new Set([rule]);
+  for (const { replaces } of chain) {
+    const next = rules.find(({ name }) => name === replaces);
+    if (next !== undefined) chain.add(next);
+  }
+  return [...chain].find((one) => one.match.incident !== undefined && relaxes(one, rules));
+}

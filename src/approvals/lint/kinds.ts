@@ -1,0 +1,98 @@
+// Kinds that a rule names: written as the policy is asked about them, since another spelling would match nothing, silently.
+import type { PolicyProblem } from "../../core/config/config.ts";
+import { kindsInstead } from "./known-kinds.ts";
+
+type Path = readonly (string | number)[];
+
+/** As `kubectl get -o name` prints kinds: in the singular, with the API group unless it is the core one. */
+const kindWord = /^[a-z*][a-z0-9*-]*(\.[a-z0-9*-]+)*$/;
+
+export function kindProblems(kind: string, path: Path): readonly PolicyProblem[] {
+  if (!kindWord.test(kind)) {
+    const says = `“${kind}” is not a kind as kubectl prints it with -o name; write it like deployment.apps or configmap`;
+    return [{ path, says, came: kind }];
+  }
+  const name = spelledKind(kind);
+  if (name === kind) return unknownKind(kind, path);
+  const [word = "", ...rest] = kind.split(".");
+  if (Object.hasOwn(short, word))
+    return [
+      { path, says: `“${kind}” is short for ${name} and never matches; write ${name}`, came: kind, isWarning: true },
+    ];
+  const wrong = Object.hasOwn(singular, word)
+    ? "in the plural"
+    : rest.length === 0
+      ? "without its API group"
+      : "with a group";
+  return [{ path, says: `“${kind}” ${wrong} never matches; write ${name}`, came: kind }];
+}
+
+/** A kind that is in none of Kubernetes' own groups where it is looked for. */
+export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] {
+  const known = kindsInstead(kind);
+  return known === null ? [] : [{ path, says: `There is no kind “${kind}”`, came: kind, known, isWarning: true }];
+}
+
+/** `deploy`, `deployments` and `deployment` are `deployment.apps`. */
+export function spelledKind(kind: string): string {
+  const [word = "", ...rest] = kind.split(".");
+  const right = (Object.hasOwn(short, word) ? short[word] : singular[word]) ?? word;
+  const group = rest.join(".") || (coreless[right] ?? "");
+  return group === "" || group === "v1" || group === "core" ? right : `${right}.${group}`;
+}
+
+/** As `kubectl api-resources` lists them. */
+const short: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
+  ...{ cm: "configmap", ep: "endpoints", ev: "event", limits: "limitrange", ns: "namespace", no: "node" },
+  ...{ po: "pod", pv: "persistentvolume", pvc: "persistentvolumeclaim", quota: "resourcequota", sa: "serviceaccount" },
+  ...{ rc: "replicationcontroller", svc: "service", deploy: "deployment", ds: "daemonset", rs: "replicaset" },
+  ...{ sts: "statefulset", cj: "cronjob", hpa: "horizontalpodautoscaler", ing: "ingress", netpol: "networkpolicy" },
+  ...{ pdb: "poddisruptionbudget", crd: "customresourcedefinition" },
+});
+
+const regular: readonly string[] = [
+  ...["pod", "service", "configmap", "secret", "serviceaccount", "namespace", "node", "event", "limitrange", "lease"],
+  ...[
+    "persistentvolume",
+    "persistentvolumeclaim",
+    "replicationcontroller",
+    "resourcequota",
+    "podtemplate",
+    "membership",
+  ],
+  ...["deployment", "statefulset", "daemonset", "replicaset", "controllerrevision", "job", "cronjob", "apiservice"],
+  ...["role", "rolebinding", "clusterrole", "clusterrolebinding", "customresourcedefinition", "flowschema"],
+  ...["horizontalpodautoscaler", "poddisruptionbudget", "endpointslice", "csidriver", "volumeattachment"],
+  ...["mutatingwebhookconfiguration", "validatingwebhookconfiguration", "certificatesigningrequest"],
+];
+
+/** The plurals of Kubernetes' own kinds. */
+const singular: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
+  ...Object.fromEntries(regular.map((one) => [`${one}s`, one])),
+  ingresses: "ingress",
+  ingressclasses: "ingressclass",
+  storageclasses: "storageclass",
+  priorityclasses: "priorityclass",
+  runtimeclasses: "runtimeclass",
+  networkpolicies: "networkpolicy",
+  validatingadmissionpolicies: "validatingadmissionpolicy",
+});
+
+/** Kinds that people write without their group. */
+const coreless: Readonly<Record<string, string>> = Object.assign(Object.create(null) as Record<string, string>, {
+  deployment: "apps",
+  statefulset: "apps",
+  daemonset: "apps",
+  replicaset: "apps",
+  job: "batch",
+  cronjob: "batch",
+  ingress: "networking.k8s.io",
+  networkpolicy: "networking.k8s.io",
+  role: "rbac.authorization.k8s.io",
+  rolebinding: "rbac.authorization.k8s.io",
+  clusterrole: "rbac.authorization.k8s.io",
+  clusterrolebinding: "rbac.authorization.k8s.io",
+  customresourcedefinition: "apiextensions.k8s.io",
+  horizontalpodautoscaler: "autoscaling",
+  poddisruptionbudget: "policy",
+});

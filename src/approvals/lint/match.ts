@@ -1,0 +1,98 @@
+// Does a rule ask for things that exist?
+import { accountPrefix } from "../../core/account.ts";
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import { subjectIn } from "../../core/person.ts";
+import type { Match, PersonMatch } from "../../core/policy/policy.ts";
+import type { Domain } from "../cel/types.ts";
+import { argNameProblems, argValueProblems } from "./args.ts";
+import { ifProblems } from "./if.ts";
+import { kindProblems } from "./kinds.ts";
+import { timeProblems } from "./time.ts";
+import { fits } from "../policy/glob.ts";
+import { domainWords, knownWords } from "./known-words.ts";
+
+type Path = readonly (string | number)[];
+
+export function matchProblems(match: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  const among = (domain: Domain, given: readonly string[], at: string, stars: "stars" | "exact" = "stars") =>
+    unknown(domain, given, { path: [...path, at], stars, facts });
+  return [
+    ...among("verb", match.verbs, "verbs"),
+    ...among("action", match.verbKinds, "actions"),
+    ...personProblems(match, path, facts),
+    ...among("cluster", match.clusters, "clusters"),
+    ...among("environment", match.environments, "environments"),
+    ...among("system", match.system ?? [], "system"),
+    ...among("risk", match.risks, "risks", "exact"),
+    ...among("risk", match.newRisks ?? [], "newRisks", "exact"),
+    ...match.kinds.flatMap((kind, index) => kindProblems(kind, [...path, "kinds", index])),
+    ...(match.beneficiary === undefined ? [] : personProblems(match.beneficiary, [...path, "beneficiary"], facts)),
+    ...argNameProblems(match, [...path, "args"], facts),
+    ...argValueProblems(match.args, [...path, "args"], facts),
+    ...match.namespaces.flatMap((name, index) => namespaceProblems(name, [...path, "namespaces", index])),
+    ...labelProblems(match, path),
+    ...timeProblems(match, path, facts),
+    ...ifProblems(match, [...path, "if"], facts),
+  ];
+}
+
+function personProblems(match: PersonMatch, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  const { groups, subjects = [], onCall = [] } = match;
+  return [
+    ...unknown("group", groups, { path: [...path, "groups"], stars: "exact", facts }),
+    ...unknown("schedule", onCall, { path: [...path, "onCall"], stars: "exact", facts }),
+    ...subjects.flatMap((subject, index) => subjectProblems(subject, [...path, "subjects", index], facts)),
+  ];
+}
+
+interface Among {
+  readonly path: Path;
+  readonly stars: "stars" | "exact";
+  readonly facts: PolicyFacts;
+}
+
+function unknown(domain: Domain, given: readonly string[], { path, stars, facts }: Among): readonly PolicyProblem[] {
+  const known = knownWords(domain, facts);
+  if (known === null) return [];
+  return given.flatMap((name, index) => {
+    const exists = stars === "stars" ? known.some((candidate) => fits(name, candidate)) : known.includes(name);
+    if (exists) return [];
+    return [{ path: [...path, index], says: `There is no ${domainWords[domain]} “${name}”`, came: name, known }];
+  });
+}
+
+/** Names and e-mail addresses can be changed by their owners; neither is ever somebody. */
+function subjectProblems(subject: string, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+  const { issuer, accounts = [] } = facts;
+  if (/^[UW][A-Z0-9]{2,}$/.test(subject)) return [];
+  if (subject.startsWith(accountPrefix)) {
+    const known = accounts.map((name) => `${accountPrefix}${name}`);
+    return known.includes(subject) ? [] : [{ path, says: `There is no “${subject}”`, came: subject, known }];
+  }
+  const of = /^https:\/\/[^#\s]+#.+$/.test(subject) ? subjectIn(subject) : null;
+  if (of === null) {
+    const says = `“${subject}” is nobody: write the member id of Slack, such as U024BE7LH, or issuer#sub, such as https://login.example.com#1a2b`;
+    return [{ path, says, came: subject }];
+  }
+  if (issuer === undefined || of.issuer === issuer) return [];
+  return [{ path, says: `“${subject}” is nobody's sign-in here, since people sign in at ${issuer}`, came: subject }];
+}
+
+function labelProblems({ labels, withoutLabels = [] }: Match, path: Path): readonly PolicyProblem[] {
+  return withoutLabels.flatMap((label, index) =>
+    Object.hasOwn(labels, label)
+      ? [
+          {
+            path: [...path, "withoutLabels", index],
+            says: `Label “${label}” is asked for and forbidden: it never matches`,
+          },
+        ]
+      : [],
+  );
+}
+
+/** RFC 1123 label, with stars. */
+function namespaceProblems(name: string, path: Path): readonly PolicyProblem[] {
+  if (/^[a-z0-9*]([a-z0-9*-]{0,61}[a-z0-9*])?$/.test(name)) return [];
+  return [{ path, says: `“${name}” is no namespace's name: small letters, digits and hyphens make one`, came: name }];
+}

@@ -1,0 +1,45 @@
+// Rules whose approvals surprise together: each needs people of its own, although the same people could give both.
+import type { PolicyProblem } from "../../core/config/config.ts";
+import type { GroupName } from "../../core/ids.ts";
+import type { Match, Need, Rule } from "../../core/policy/policy.ts";
+import { covers } from "../policy/glob.ts";
+
+/** A warning for each pair that may match one change, whose groups overlap and are not the same. */
+export function pairProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
+  return rules.flatMap((rule, index) => {
+    const other = rules.slice(0, index).find((before) => surprises(before, rule));
+    if (other === undefined) return [];
+    const says = `Where “${other.name}” and this rule both match, each needs people of its own: whoever could approve for both counts for one. Under “policy”, write “onePersonMeets: several-rules” if one person may count for both, else “one-rule”`;
+    return [{ path: ["policy", "rules", index, "approvals"], says, isWarning: true }];
+  });
+}
+
+function surprises(a: Rule, b: Rule): boolean {
+  if (a.effect.kind !== "approvals" || b.effect.kind !== "approvals") return false;
+  if (a.replaces === b.name || b.replaces === a.name || !mayMeet(a.match, b.match)) return false;
+  const [one, other] = [a.effect.requirement, b.effect.requirement];
+  if (one.onePersonMeets === "several-rules" && other.onePersonMeets === "several-rules") return false;
+  return asked(one.need).some((groups) => asked(other.need).some((more) => overlap(groups, more)));
+}
+
+/** Votes of the very same groups are one for both rules. */
+function overlap(a: readonly GroupName[], b: readonly GroupName[]): boolean {
+  const isSame = a.length === b.length && a.every((group) => b.includes(group));
+  return !isSame && a.some((group) => b.includes(group));
+}
+
+function asked(need: Need): readonly (readonly GroupName[])[] {
+  return need.kind === "votes" ? [need.groups] : need.of.flatMap(asked);
+}
+
+const lists = ["verbs", "verbKinds", "clusters", "environments", "namespaces", "kinds", "names"] as const;
+
+/** false only where it is certain that nothing matches both. */
+function mayMeet(a: Match, b: Match): boolean {
+  if ([a.agent, b.agent].includes(false) && [a.agent, b.agent].some(Boolean)) return false;
+  return lists.every((key) => {
+    const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];
+    if (ours === undefined || theirs === undefined || ours.length === 0 || theirs.length === 0) return true;
+    return ours.some((one) => theirs.some((other) => covers(one, other) || covers(other, one)));
+  });
+}

@@ -1,0 +1,163 @@
+// May this person run this request without its missing approvals? The policy's own permission for it.
+
+import { placeOf } from "../../changes/object-places.ts";
+import type { BreakGlass } from "../../core/records/break-glass.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { assurances, type Person } from "../../core/person.ts";
+import { objectChanges, type Plan, procedureIn, settingChanges } from "../../core/records/plan.ts";
+import type { Match, Place, Question } from "../../core/policy/policy.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { statementIn } from "../../core/records/statement.ts";
+import { matchQuestion } from "./match.ts";
+import { checkReason } from "./reason.ts";
+
+export interface Breaking {
+  readonly request: Request;
+  readonly by: Person;
+  /** About the plan; the same that decides it. */
+  readonly question: Question;
+}
+
+/** null when they may. Denials of rules and freezes are not looked at here: they hold whatever this says. */
+export function mayBreak(rule: BreakGlass | undefined, { request, by, question }: Breaking): Refusal | null {
+  if (rule === undefined) return notSetUp();
+  if (request.requester.agent !== undefined) return neverAnAgent();
+  // Its steps would count as approved for hours or months, and the review would see only the start.
+  if (procedureIn(request.plan) !== undefined || request.under !== undefined)
+    return forbidden(
+      "Break-glass can't start a runbook, a schedule or one of their steps.",
+      "Type the urgent command itself, and use break-glass on that.",
+    );
+  if (request.plan.drill !== undefined) return neverADrill();
+  if (statementIn(request.plan) !== undefined) return neverAStatement();
+  const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
+  return mayUse(rule, by) ?? (isPolicy ? neverThePolicy() : reachesPlan(rule, request.plan, question));
+}
+
+/** As `reaches`, and also by the way that a typed `rollback` took. */
+export function reachesPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
+  return reaches(rule, asTypedRollback(rule, plan, question), plan.title);
+}
+
+/**
+ * A typed `rollback` that goes through the workload's owner is reached as that rollback, if all that the owner changes lies in the
+ * rule's clusters and namespaces. The app's own object stands elsewhere.
+ */
+function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question): Question {
+  if (plan.typedAs === undefined || reachesAll(match, question)) return question;
+  const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [placeOf(object)] : []));
+  const changed = question.places.filter((place) => !apps.some((app) => isSameObject(app, place)));
+  const { clusters, environments, namespaces } = match;
+  const scope: Match = { ...anything, clusters, environments, namespaces };
+  const { verb, args, places } = plan.typedAs;
+  // Other workloads of the same owner go back too, so the rule must reach their rollback as well.
+  const others = changed.filter((one) => isWorkload(one) && !places.some((typed) => isSameObject(typed, one)));
+  const asRollback = { ...question, verb, args, places: [...places, ...others] };
+  return reachesAll(scope, { ...question, places: changed }) ? asRollback : question;
+}
+
+type Named = Pick<Place, "kind" | "namespace" | "name">;
+
+const isSameObject = (a: Named, b: Named): boolean =>
+  a.kind === b.kind && a.namespace === b.namespace && a.name === b.name;
+
+/** What an app's list leaves open may be one too. */
+const isWorkload = ({ kind }: Place): boolean =>
+  kind === "" || kind.endsWith(".apps") || kind === "rollout.argoproj.io";
+
+const anything: Match = {
+  verbs: [],
+  verbKinds: [],
+  groups: [],
+  clusters: [],
+  environments: [],
+  namespaces: [],
+  kinds: [],
+  names: [],
+  labels: {},
+  risks: [],
+  args: {},
+};
+
+function reachesAll(match: Match, question: Question): boolean {
+  return matchQuestion("breakglass", match, "permits", question).places.size === Math.max(question.places.length, 1);
+}
+
+export function notSetUp(): Refusal {
+  return forbidden("Break-glass is not set up here.", "An admin can add the section “breakglass” to the policy.");
+}
+
+export function neverAnAgent(): Refusal {
+  return forbidden(
+    "Break-glass can't start what an agent proposed.",
+    "Type the command yourself, and use break-glass on your own request.",
+  );
+}
+
+export function neverADrill(): Refusal {
+  return forbidden("A drill is no emergency, so break-glass can't start it.", "Wait for its approvals.");
+}
+
+export function neverAStatement(): Refusal {
+  return forbidden("A statement says that people approved, so break-glass can't sign one.", "Wait for its approvals.");
+}
+
+export function neverThePolicy(): Refusal {
+  return forbidden("Break-glass can't change the policy.", "Wait for its approvals.");
+}
+
+/** null for whoever may use it at all. `lapsedGroups`: those of which it is not known any more whether they are in. */
+export function mayUse(
+  rule: BreakGlass,
+  by: Pick<Person, "assurance" | "groups" | "weakGroups" | "lapsedGroups">,
+): Refusal | null {
+  const known = Math.max(0, assurances.indexOf(by.assurance));
+  if (known < assurances.indexOf(rule.assurance))
+    return forbidden(
+      `You can't use break-glass: ${rule.assurance === "linked-step-up" ? "you need a fresh sign-in" : "you are not signed in"}.`,
+      "Sign in, then try again: `/ops login`",
+    );
+  const isTop = assurances.indexOf(rule.assurance) >= assurances.indexOf("linked");
+  const weak = isTop ? (by.weakGroups ?? []) : [];
+  if (rule.groups.some((group) => by.groups.includes(group) && !weak.includes(group))) return null;
+  const groups = rule.groups.join(" or ");
+  const lapsed = rule.groups.filter((group) => by.lapsedGroups?.includes(group) === true);
+  if (lapsed.length === 0)
+    return forbidden(`You can't use break-glass: only ${groups} can.`, `Ask somebody from ${groups}.`);
+  return refuse(
+    "groups-too-old",
+    `You can't use break-glass yet: your membership in ${lapsed.join(" and ")} expired.`,
+    "Sign in again, then try again: `/ops login`",
+  );
+}
+
+/** null where every object of the plan is reached. */
+export function reaches(rule: BreakGlass, question: Question, title: string): Refusal | null {
+  const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
+  if (risk !== undefined)
+    return forbidden(`Break-glass can't be used for changes with the risk ${risk}.`, "Wait for its approvals.");
+  if (reachesAll(rule.match, question)) return null;
+  return forbidden(`The policy does not allow break-glass for this: ${title}.`, "Wait for its approvals.");
+}
+
+/** Access that nobody countersigned lives no longer than the policy says for it; where it says nothing, there is none. */
+export function tooLong({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string, lengthMs: number): Refusal | null {
+  if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
+  if (lengthMs <= maxForMs) return null;
+  const most = durationText(maxForMs);
+  return forbidden(
+    `${what}, and break-glass gives at most ${most}.`,
+    `Request it for ${most}, or wait for its approvals.`,
+  );
+}
+
+/** The reason in the form that is asked for; break-glass never goes without one. */
+export function checkGlassReason(rule: BreakGlass, reason: string): Refusal | null {
+  const asked = rule.reason.kind === "optional" ? ({ kind: "required" } as const) : rule.reason;
+  return checkReason(asked, reason, "use break-glass for");
+}
+
+function forbidden(message: string, hint: string): Refusal {
+  return refuse("breakglass-forbidden", message, hint);
+}

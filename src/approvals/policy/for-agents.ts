@@ -1,0 +1,87 @@
+// The decision for an agent: never laxer than its person's, and no change without an approval.
+
+import { agentsRule } from "../../core/records/agent.ts";
+import type { Because, Decision, Policy, Question } from "../../core/policy/policy.ts";
+import { traitsOf } from "../../core/verbs/verb-traits.ts";
+import { withoutAgent } from "./match-agent.ts";
+import { stepsAsked, withStep } from "./steps.ts";
+import { meetingEach } from "./strictest.ts";
+
+/** By the rules alone, without the question's steps. */
+type Decide = (question: Question, step?: { readonly at?: number }) => Decision;
+
+type Denial = Extract<Decision, { kind: "deny" }>;
+
+/**
+ * The rules are asked as the agent and as its person, and both answers must be met: so no rule, replacement or expression gives an
+ * agent more. Each step needs what it would need if the agent proposed it alone.
+ */
+export function decideForAgent(policy: Policy, asked: Question, decide: Decide): Decision {
+  const question = outsideIncident(asked);
+  const both = (one: Question, step?: { readonly at?: number }) =>
+    neverForAgents(policy, one) ?? meetingBoth(decide(one, step), decide(withoutAgent(one), step));
+  const whole = stepsAsked(question).reduce(
+    (sum, step) => withWholeStep(sum, approvedAtLeast(policy, step, both(step, step)), step.step),
+    both(question),
+  );
+  return approvedAtLeast(policy, question, whole);
+}
+
+/** Open incidents still restrict. Only the incident of the channel gives powers. */
+function outsideIncident(question: Question): Question {
+  return question.incidents === undefined ? question : { ...question, incidents: { open: question.incidents.open } };
+}
+
+function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typed }: Question): Denial | null {
+  const denial = (reason: string): Denial => ({
+    ...{ kind: "deny", code: "denied-by-policy", rule: "", reason },
+    ...{ because: [], policy: digest },
+  });
+  if (agents === undefined)
+    return denial("Agents are not allowed here. An admin can add the section “agents” to the configuration.");
+  // A read also comes as a step of a runbook, or as a part of another answer.
+  const isPart = verbKind === "read" && typed === undefined;
+  if (isPart || traitsOf(verbs, verb)?.usableBy.includes("agents") === true) return null;
+  return denial(`An agent can't use “${verb}”. A person must type it.`);
+}
+
+/** Each requirement counts by itself, so that the agent's rules can't lengthen a time or raise the number of denials either. */
+function meetingBoth(agent: Decision, person: Decision): Decision {
+  const because = reasonsOf(agent, person);
+  if (person.kind === "deny" && (agent.kind !== "deny" || weight(person) >= weight(agent)))
+    return { ...person, because };
+  if (agent.kind === "deny" || person.kind !== "approvals") return { ...agent, because };
+  if (agent.kind === "allow") return { ...person, because };
+  const rules = [...new Set([...agent.rules, ...person.rules])];
+  return { ...agent, rules, because, requirement: meetingEach(agent.requirement, person.requirement) };
+}
+
+/** What denies for good is told before what passes. `diagnose` shows logs where only a rule is missing, so that comes second. */
+function weight({ code }: Denial): number {
+  if (code === "frozen" || code === "gate-closed") return 0;
+  return code === "no-rule" ? 1 : 2;
+}
+
+/** The agent's reasons, and the rules that restrict only its person. */
+function reasonsOf(agent: Decision, person: Decision): readonly Because[] {
+  const restricting = person.kind === "deny" ? [person.rule] : person.kind === "approvals" ? person.rules : [];
+  const isCounted = (rule: string) => agent.because.some((node) => node.rule === rule && node.holds);
+  const more = person.because
+    .filter(({ rule, holds }) => holds && restricting.includes(rule) && !isCounted(rule))
+    .map((node) => ({ ...node, says: `counts for the person, and so for their agent: ${node.says}` }));
+  return [...agent.because.filter(({ rule }) => !more.some((node) => node.rule === rule)), ...more];
+}
+
+/** `withStep` leaves out a step whose rules and votes are there already, though its times may be shorter. */
+function withWholeStep(whole: Decision, step: Decision, name: string): Decision {
+  const sum = withStep(whole, step, name);
+  if (sum !== whole || whole.kind !== "approvals" || step.kind !== "approvals") return sum;
+  return { ...whole, requirement: meetingEach(whole.requirement, step.requirement) };
+}
+
+function approvedAtLeast({ agents }: Policy, { verbKind }: Question, decision: Decision): Decision {
+  if (decision.kind !== "allow" || verbKind !== "change" || agents === undefined) return decision;
+  const says = "asks for an approval: the rules allow it at once, and an agent changes nothing alone";
+  const because = [{ rule: agentsRule, says, holds: true, of: [] }, ...decision.because];
+  return { ...decision, kind: "approvals", rules: [agentsRule], requirement: agents.atLeast, because };
+}

@@ -1,0 +1,79 @@
+// May somebody use break-glass, for all that is said of the request? What `breakglass` itself, `can-i`, `why` and cases are told.
+
+import type { BreakGlass } from "../../core/records/break-glass.ts";
+import { drillVerb } from "../../core/records/drill.ts";
+import { scopeWords } from "../../core/records/freezes.ts";
+import { readDuration } from "../../core/verbs/params.ts";
+import type { Because, Decision, Match, Question } from "../../core/policy/policy.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { statementVerb } from "../../core/records/statement.ts";
+import { mayUse, neverADrill, neverAStatement, neverThePolicy, notSetUp, reaches, tooLong } from "./break-glass.ts";
+
+const name = "breakglass";
+
+/** `decision`: of the rules, on the verb alone. What they let, the section may still refuse. */
+export function withGlass(rule: BreakGlass | undefined, question: Question, decision: Decision): Decision {
+  if (decision.kind === "deny") return decision;
+  const refusal = refused(rule, question);
+  const { because, policy } = decision;
+  if (refusal === null && rule !== undefined) return { ...decision, because: [...because, sectionNode(rule)] };
+  const { code, message, hint } = refusal ?? notSetUp();
+  return {
+    kind: "deny",
+    code: code === "groups-too-old" ? code : "breakglass-forbidden",
+    ...{ rule: name, reason: `${message} ${hint}` },
+    because: [...because, { rule: name, says: `refused: ${message}`, holds: true, of: [] }],
+    policy,
+  };
+}
+
+function refused(rule: BreakGlass | undefined, question: Question): Refusal | null {
+  if (rule === undefined) return notSetUp();
+  const { who, waiting, args } = question;
+  const unsure = who.unknownGroups;
+  const forbidden = mayUse(rule, { ...who, ...(unsure === undefined ? {} : { lapsedGroups: unsure }) });
+  if (forbidden !== null) return forbidden;
+  if (waiting === "policy apply") return neverThePolicy();
+  if (waiting === drillVerb) return neverADrill();
+  if (waiting === statementVerb) return neverAStatement();
+  const length = waiting === "grant" || waiting === "extend" ? lengthOf(args.for) : null;
+  return (
+    (length === null ? null : tooLong(rule, `It gives access for ${args.for ?? "a time"}`, length)) ??
+    reaches({ ...rule, match: asked(rule.match, question) }, waitingOf(question), "this")
+  );
+}
+
+/** Of what waits it is asked as the bot asks: about that verb, and where it changes something. */
+function waitingOf({ waiting, ...question }: Question): Question {
+  return waiting === undefined ? question : { ...question, verb: waiting, verbKind: "change" };
+}
+
+function lengthOf(text: string | undefined): number {
+  const read = text === undefined ? 0 : readDuration(text);
+  return isRefusal(read) ? 0 : read;
+}
+
+/** What nothing is said of is left open: the verb that waits, what it would do, to whom and where. The use itself asks about all. */
+function asked(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
+  const { if: condition, labels, withoutLabels, system, beneficiary: gains, ...rest } = match;
+  const isWhole = waiting !== undefined && places.length > 0;
+  return {
+    ...rest,
+    ...(waiting === undefined ? { verbs: [], verbKinds: [], args: {} } : {}),
+    ...(risks.length === 0 ? { risks: [], newRisks: [] } : {}),
+    ...(beneficiary === undefined || gains === undefined ? {} : { beneficiary: gains }),
+    ...(places.length > 0
+      ? {
+          labels,
+          ...(withoutLabels === undefined ? {} : { withoutLabels }),
+          ...(system === undefined ? {} : { system }),
+        }
+      : { clusters: [], environments: [], namespaces: [], kinds: [], names: [], labels: {} }),
+    ...(isWhole && condition !== undefined ? { if: condition } : {}),
+  };
+}
+
+function sectionNode({ match, exceptRisks }: BreakGlass): Because {
+  const except = exceptRisks.length === 0 ? "" : `, except with the risks ${exceptRisks.join(", ")}`;
+  return { rule: name, says: `allows it, for ${scopeWords(match)}${except}`, holds: true, of: [] };
+}

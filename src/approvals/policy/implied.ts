@@ -1,0 +1,73 @@
+// The questions that follow from a question: what a plan does under other verbs' names, and what a read shows. They only restrict.
+import { singularOf } from "../../core/kube/kube.ts";
+import type { Implied, Match, Place, Policy, Question } from "../../core/policy/policy.ts";
+import { traitsOf, type VerbTraits } from "../../core/verbs/verb-traits.ts";
+import { readExpression } from "../cel/expression.ts";
+import { fitsAny } from "./glob.ts";
+import { stepsAsked } from "./steps.ts";
+
+type Verbs = Pick<Policy, "verbs">;
+
+/** The question, its steps, and all that they imply. */
+export function partsOf(policy: Verbs, question: Question): readonly Question[] {
+  return [question, ...stepsAsked(question)].flatMap((one) => [withIntent(policy, one), ...impliedBy(policy, one)]);
+}
+
+/** A verb that is also decided as its intent has a step for that, with the rules that relax it. */
+export function withIntent({ verbs }: Verbs, question: Question): Question {
+  const { intent, alsoDecidedAs = [] } = traitsOf(verbs, question.verb) ?? {};
+  if (intent === undefined || intent === "other" || intent === question.verb) return question;
+  return alsoDecidedAs.includes(intent) ? question : { ...question, intent };
+}
+
+export function impliedBy(policy: Verbs, question: Question): readonly Question[] {
+  const { steps: _steps, intent: _intent, implied = [], ...shared } = question;
+  const shown = question.verbKind === "read" ? shownBy(traitsOf(policy.verbs, question.verb), question) : [];
+  const typed = question.typed ?? question.verb;
+  return [...implied, ...shown].map((one) => {
+    const part = { ...shared, ...one, typed, impliedBy: question.verb };
+    return one.verb === question.verb ? withIntent(policy, part) : part;
+  });
+}
+
+/** Under another verb only what tells verbs apart counts. All else has had its say on the question itself. */
+export function concerns(match: Match, { verb, impliedBy: origin }: Question): boolean {
+  if (origin === undefined || origin === verb) return true;
+  if (match.verbs.length > 0) return fitsAny(match.verbs, verb);
+  if (Object.keys(match.args).length > 0) return true;
+  const read = match.if === undefined ? null : readExpression(match.if.expression);
+  return read !== null && read.kind !== "bad" && ["verb", "args"].some((name) => read.expression.names.has(name));
+}
+
+function shownBy(traits: VerbTraits | undefined, { args, places }: Question): readonly Implied[] {
+  const { shows = [], showsKinds = [] } = traits ?? {};
+  // An outside system needs a rule of its own.
+  const inClusters = places.filter(({ system }) => system === undefined);
+  if (inClusters.length === 0 && places.length > 0) return [];
+  return shows.flatMap((verb) =>
+    verb === "get" && inClusters.length > 0
+      ? inClusters.flatMap((place) => asGet(place, showsKinds))
+      : [{ verb, args, places: inClusters }],
+  );
+}
+
+/** `get` lists a kind. One object is shown as `describe` shows it, too. */
+export function asGet(place: Place, resources: readonly string[]): readonly Implied[] {
+  const { cluster, namespace, kind, name } = place;
+  const where = { cluster, ...(namespace === null ? {} : { namespace }) };
+  if (name !== "") {
+    const resource = resources.find((one) => singularOf(one) === kind) ?? kind;
+    const target = `${cluster}:${namespace === null ? "" : `${namespace}/`}${resource}/${name}`;
+    return [
+      { verb: "get", args: { ...where, kind: withoutGroup(resource), name }, places: [place] },
+      { verb: "describe", args: { target }, places: [place] },
+    ];
+  }
+  return (resources.length === 0 ? [""] : resources).map((resource) => ({
+    verb: "get",
+    args: { ...where, kind: withoutGroup(resource) },
+    places: [{ ...place, kind: singularOf(resource) }],
+  }));
+}
+
+const withoutGroup = (resource: string): string => resource.split(".")[0] ?? "";

@@ -1,0 +1,47 @@
+// Says with a decision which incident relaxed or permitted it, or why none did.
+import type { Powers } from "../../core/records/incident-powers.ts";
+import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
+import { concerns, partsOf } from "./implied.ts";
+import { matchQuestion } from "./match.ts";
+import { powersUnder, relaxes } from "./match-incident.ts";
+
+export function withPowers(policy: Policy, question: Question, decide: (question: Question) => Decision): Decision {
+  const decision = decide(question);
+  if (question.incidents === undefined || decision.kind === "allow") return decision;
+  const { open, here } = question.incidents;
+  const incident = (here ?? open.find(({ isPrivate }) => !isPrivate))?.id;
+  if (incident === undefined) return decision;
+  const elsewhere = here === undefined ? decision : decide({ ...question, incidents: { open } });
+  const tried = triedRules(policy, question, elsewhere);
+  const unused = tried.find(({ isUsed }) => !isUsed);
+  const whyNot = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.says}.`;
+  if (decision.kind === "deny")
+    return whyNot === null ? decision : { ...decision, reason: `${decision.reason} ${whyNot}` };
+  const used = tried.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
+  if (used === undefined)
+    return whyNot === null ? decision : { ...decision, powers: { incident, isUsed: false, says: whyNot } };
+  const powers: Powers = {
+    ...{ incident, isUsed: true, says: `Relaxed by rule ${used.rule}: ${used.says}.` },
+    ...(here?.setBy.kind === "person" ? { setBy: here.setBy.who.userId } : {}),
+  };
+  return { ...decision, powers };
+}
+
+/** The rules that would give something here if their incident counted. `elsewhere`: the decision outside its channel. */
+function triedRules(policy: Policy, question: Question, elsewhere: Decision) {
+  const { rules } = policy;
+  const lacksRule = elsewhere.kind === "deny" && elsewhere.code === "no-rule";
+  const changes = partsOf(policy, question).filter(({ verbKind }) => verbKind === "change");
+  return rules
+    .filter(
+      (rule) =>
+        rule.match.incident !== undefined && rule.effect.kind === "approvals" && (lacksRule || relaxes(rule, rules)),
+    )
+    .flatMap((rule) =>
+      changes
+        .filter(
+          (one) => concerns(rule.match, one) && matchQuestion(rule.name, rule.match, "permits", one).surely.size > 0,
+        )
+        .map((one) => ({ rule: rule.name, ...powersUnder(rule, one) })),
+    );
+}

@@ -1,0 +1,30 @@
+// A rule's condition on whether an agent asks, and which.
+import type { Match, Question } from "../../core/policy/policy.ts";
+import { asks, type Condition, yesOrNo } from "./condition.ts";
+import { fitsAny } from "./glob.ts";
+
+/** `client`: undefined where a person asks themselves. */
+export function isOfAgent({ agent }: Pick<Match, "agent">, client: string | undefined): boolean {
+  if (agent === undefined) return true;
+  if (typeof agent === "boolean") return agent === (client !== undefined);
+  return client !== undefined && fitsAny(agent, client);
+}
+
+/** Of the asker alone: whoever gains access is a person, also where an agent asks for it. */
+export function agentConditions(match: Match, { who }: Question): readonly Condition[] {
+  const { agent } = match;
+  if (agent === undefined) return [];
+  const wanted = typeof agent === "boolean" ? [agent ? "any agent" : "none"] : agent;
+  return [asks("agent", who.agent ?? "none", wanted, yesOrNo(isOfAgent(match, who.agent)))];
+}
+
+/** As if the agent's person asked it themselves. */
+export function withoutAgent(question: Question): Question {
+  const { agent: _, ...who } = question.who;
+  return { ...question, who };
+}
+
+/** What restricts a person restricts their agent, so an agent's question is asked both ways. */
+export function bothWays(question: Question): readonly Question[] {
+  return question.who.agent === undefined ? [question] : [question, withoutAgent(question)];
+}

@@ -1,0 +1,50 @@
+// A rule's condition on the gate of a dataset. An unknown gate restricts, and permits nothing.
+
+import type { Match, Policy, Question, Rule } from "../../core/policy/policy.ts";
+import type { GateCondition } from "../../core/records/quality.ts";
+import { asks, type Condition, yesOrNo } from "./condition.ts";
+import { partsOf } from "./implied.ts";
+import { matchQuestion } from "./match.ts";
+import { bothWays } from "./match-agent.ts";
+import { reachesChange } from "./match-ci.ts";
+
+const ofDatasets = ["validate", "quarantine", "unquarantine"];
+
+/** A closed gate must not block `halt`, nor the verbs that open it or make it safe, unless the rule names them. */
+function counts(match: Match, question: Question): boolean {
+  const verb = question.impliedBy ?? question.verb;
+  return ofDatasets.includes(verb) ? match.verbs.includes(verb) : reachesChange(match, question);
+}
+
+export function gateConditions(match: Match, question: Question): readonly Condition[] {
+  if (match.quality === undefined) return [];
+  if (!counts(match, question)) return [{ says: `quality: does not count for ${question.verb}`, holds: "no" }];
+  const { dataset, is } = match.quality;
+  const result = question.gates?.[dataset];
+  return [
+    asks(`quality ${dataset}`, result ?? "not known", [is], result === undefined ? "open" : yesOrNo(result === is)),
+  ];
+}
+
+/** The gates that can change the decision. Other requests read no log. */
+export function gatesNeeded(policy: Policy, question: Question): readonly GateCondition[] {
+  const needed = new Map<string, GateCondition>();
+  for (const { name, match } of policy.rules) {
+    if (match.quality === undefined) continue;
+    const mayMatch = (part: Question) =>
+      counts(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
+    if (partsOf(policy, question).flatMap(bothWays).some(mayMatch))
+      needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
+  }
+  return [...needed.values()];
+}
+
+/** It denies only until the gate opens. */
+export const isGate = ({ match }: Rule): boolean => match.quality?.is === "not-passed";
+
+/** The reason of such a rule, and the state of its gate. */
+export function gateWords({ match, effect }: Rule, { gates }: Question): string {
+  const dataset = match.quality?.dataset ?? "";
+  const state = gates?.[dataset] === undefined ? "could not be read" : "is closed";
+  return `${effect.kind === "deny" ? effect.reason : ""} The gate of ${dataset} ${state}.`;
+}

@@ -1,0 +1,109 @@
+// A rule's condition on incidents. Anybody can declare one, so any incident restricts, and only a confirmed one permits.
+import { isOngoing, serviceText, severities } from "../../core/records/incident.ts";
+import type { ChannelIncident, OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
+import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
+import { isKnownEnough, sureGroups } from "../quorum/assured.ts";
+import type { Condition } from "./condition.ts";
+import { canFill } from "../quorum/quorum.ts";
+import { covers } from "./steps.ts";
+
+export const asksAboutIncidents = ({ rules }: Policy): boolean =>
+  rules.some(({ match }) => match.incident !== undefined);
+
+/** Whether it may ask for less than the rule that it replaces. */
+export function relaxes({ effect, replaces }: Rule, rules: readonly Rule[]): boolean {
+  const replaced = rules.find(({ name }) => name === replaces)?.effect;
+  if (effect.kind !== "approvals" || replaced === undefined || replaced.kind === "allow") return false;
+  return replaced.kind === "deny" || !covers(effect.requirement, replaced.requirement);
+}
+
+/** `open` makes a rule add its demands, while it permits and replaces nothing. */
+export function incidentConditions(
+  rule: Rule,
+  rules: readonly Rule[],
+  question: Question,
+): (place: Place) => readonly Condition[] {
+  const { incident: wanted, verbs } = rule.match;
+  if (wanted === undefined) return () => [];
+  if (question.verbKind !== "change") return () => [{ says: "incident: counts only for changes", holds: "no" }];
+  const { isUsed, says } = powersUnder(rule, question);
+  if (isUsed || relaxes(rule, rules)) return () => [{ says: `incident: ${says}`, holds: isUsed ? "yes" : "no" }];
+  const { incidents, places } = question;
+  if (incidents === undefined) return () => [{ says: "incident: not known", holds: "open" }];
+  const asked = `the rule asks for ${wanted.length === severities.length ? "an open one" : wanted.join(" or ")}`;
+  return (place) => {
+    // Declaring an incident must not block `halt` or `policy apply`, unless the rule names them.
+    const counts = (one: OpenIncident) => (places.length === 0 ? verbs.length > 0 : mayBeAbout(one, place));
+    const found = incidents.open.find((one) => wanted.includes(one.severity) && counts(one));
+    return [{ says: `incident: ${found?.id ?? "none"}; ${asked}`, holds: found === undefined ? "no" : "open" }];
+  };
+}
+
+/** What either leaves open may be the same. */
+export function mayBeAbout({ scope }: OpenIncident, { cluster, namespace }: Place): boolean {
+  if (scope === null || cluster === "") return true;
+  return scope.cluster === cluster && (scope.namespace === null || namespace === null || scope.namespace === namespace);
+}
+
+/** Whether the channel's incident lets this rule permit and replace, and why. */
+export function powersUnder(
+  rule: Rule,
+  { incidents, places }: Question,
+): { readonly isUsed: boolean; readonly says: string } {
+  const here = incidents?.here;
+  if (here === undefined) return { isUsed: false, says: "it was not requested in the incident's channel" };
+  const { id, severity, setBy, isPrivate } = here;
+  const why = whyNotThis(here, places) ?? whyNotUnder(rule, here);
+  const isUsed = why === null;
+  if (isPrivate) return { isUsed, says: `${id} is private, and ${isUsed ? "meets" : "does not meet"} the rule` };
+  return { isUsed, says: why ?? `${setterWords(setBy)} set ${id} to ${severity}` };
+}
+
+const outliving: ReadonlySet<string> = new Set([
+  "policy apply",
+  "schedule",
+  "reschedule",
+  "extend",
+  "window open",
+  "access review start",
+]);
+
+function whyNotThis({ id, state, isDrill, verb, scope }: ChannelIncident, places: readonly Place[]): string | null {
+  if (!isOngoing({ state })) return `${id} is ${state}`;
+  if (isDrill) return `${id} is a drill`;
+  if (outliving.has(verb)) return `“${verb}” can outlast ${id}`;
+  if (scope === null) return `${id} names no service`;
+  const isWithin = ({ cluster, namespace }: Place) =>
+    cluster === scope.cluster && (scope.namespace === null || namespace === scope.namespace);
+  return places.length > 0 && places.every(isWithin)
+    ? null
+    : `${id} covers only changes in ${serviceText({ ...scope, name: null })}`;
+}
+
+function whyNotUnder(
+  { match: { incident: wanted = [] }, effect }: Rule,
+  { id, severity, setBy }: ChannelIncident,
+): string | null {
+  if (effect.kind !== "approvals") return "the rule asks for no approval";
+  if (!wanted.includes(severity)) return `${id} is ${severity}, not ${wanted.join(" or ")}`;
+  if (setBy.kind === "proposed") return `no approver has confirmed ${severity} for the current service of ${id}`;
+  const set = `${setterWords(setBy)} set ${id} to ${severity}`;
+  if (setBy.kind === "alert" && setBy.hasStopped === true) return `${set}, but has stopped firing`;
+  if (setBy.kind === "alert" && setBy.doubt !== undefined) return `${set}, but ${setBy.doubt}`;
+  if (setBy.kind === "alert") return setBy.isTrusted ? null : `${set}, but is no longer trusted for that`;
+  if (setBy.kind === "involved") return `${set}, but requested this, wrote it or gets the access`;
+  return couldApprove(setBy, effect.requirement) ? null : `${set}, but can't approve under this rule`;
+}
+
+function couldApprove(setBy: SetBy, requirement: Requirement): boolean {
+  if (setBy.kind !== "person") return false;
+  const { groups, weakGroups = [], assurance } = setBy.who;
+  return (
+    isKnownEnough(requirement, assurance) && canFill(requirement.need, sureGroups(requirement, { groups, weakGroups }))
+  );
+}
+
+function setterWords(setBy: SetBy): string {
+  if (setBy.kind === "proposed") return "nobody";
+  return setBy.kind === "alert" ? `the alert ${setBy.name}` : setBy.name;
+}

@@ -1,0 +1,58 @@
+// A rule's conditions on one place. What a scope leaves open may hold anything.
+
+import type { Match, Place } from "../../core/policy/policy.ts";
+import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
+import { approvalService } from "../../core/records/statement.ts";
+import { asks, type Condition, yesOrNo } from "./condition.ts";
+import { fits, fitsAny } from "./glob.ts";
+
+export function placeConditions(match: Match, place: Place): readonly Condition[] {
+  const conditions: Condition[] = [];
+  const isScope = place.name === "";
+  const areOpen = isScope || place.labelsKnown === false;
+  const ask = (what: string, wanted: readonly string[], given: string) => {
+    if (wanted.length === 0) return;
+    const isOpen = given === "" && (isScope || place.system !== undefined);
+    const holds = isOpen && !wanted.includes("*") ? "open" : yesOrNo(fitsAny(wanted, given));
+    conditions.push(asks(what, isOpen ? "any" : given || "none", wanted, holds));
+  };
+  conditions.push(...systemConditions(match, place));
+  ask("cluster", match.clusters, place.cluster);
+  ask("environment", match.environments, place.environment);
+  ask("namespace", match.namespaces, place.namespace ?? "");
+  ask("kind", match.kinds, place.kind);
+  ask("name", match.names, place.name);
+  for (const [label, value] of Object.entries(match.labels)) {
+    const given = labelOf(place, label);
+    const holds = areOpen ? "open" : yesOrNo(given !== undefined && fits(value, given));
+    conditions.push(asks(`label ${label}`, areOpen ? "any" : (given ?? "none"), [value], holds));
+  }
+  for (const label of match.withoutLabels ?? []) {
+    const given = labelOf(place, label);
+    const holds = areOpen ? "open" : yesOrNo(given === undefined);
+    conditions.push({ says: `label ${label}: ${areOpen ? "any" : (given ?? "none")}; the rule asks for none`, holds });
+  }
+  return conditions;
+}
+
+/** No policy opens a system that came after it; a membership is in the system that `cluster` names too. */
+function systemConditions(
+  { system: wanted, verbs }: Match,
+  { system, kind, cluster, keptIn }: Place,
+): readonly Condition[] {
+  const given = kind === "membership" ? cluster : system;
+  if (wanted !== undefined && keptIn !== undefined && fitsAny(wanted, keptIn))
+    return [asks("system", keptIn, wanted, "open")];
+  // A star in an older rule was not written with callers in mind.
+  if (system === approvalService && fitsAny(wanted ?? [], system) && !wanted?.includes(system))
+    return [{ says: `system: ${system}; the rule names it only by a star`, holds: "open" }];
+  if (kind !== "membership" && system !== undefined && fitsAny(wanted ?? [], system) && !namesVerbsOf(system, verbs))
+    return [{ says: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
+  if (wanted !== undefined)
+    return [asks("system", given ?? "none", wanted, yesOrNo(given !== undefined && fitsAny(wanted, given)))];
+  return system === undefined ? [] : [{ says: `system: ${system}; the rule names none`, holds: "open" }];
+}
+
+function labelOf(place: Place, label: string): string | undefined {
+  return Object.hasOwn(place.labels, label) ? place.labels[label] : undefined;
+}

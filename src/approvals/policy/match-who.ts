@@ -1,0 +1,137 @@
+// A rule's conditions on who asks and what for.
+import type { GroupName } from "../../core/ids.ts";
+import { assurances, subjectIn } from "../../core/person.ts";
+import type { Asker, Match, PersonMatch, Question } from "../../core/policy/policy.ts";
+import { asks, type Condition, type Holds, surest, yesOrNo } from "./condition.ts";
+import { fitsAny } from "./glob.ts";
+import { spelled } from "./spelled.ts";
+
+/** A rule about the intent restricts the verb, and allows it nothing. */
+function isOfVerb(wanted: readonly string[], { verb, intent }: Question): Holds {
+  if (fitsAny(wanted, verb)) return "yes";
+  return intent !== undefined && fitsAny(wanted, intent) ? "open" : "no";
+}
+
+export function whatConditions(match: Match, question: Question): readonly Condition[] {
+  const conditions: Condition[] = [];
+  const ask = (what: string, given: string, wanted: readonly string[], holds: boolean) =>
+    conditions.push(asks(what, given, wanted, yesOrNo(holds)));
+  if (match.verbs.length > 0)
+    conditions.push(asks("verb", question.verb, match.verbs, isOfVerb(match.verbs, question)));
+  if (match.verbKinds.length > 0)
+    ask("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
+  if (match.risks.length > 0) ask("risks", list(question.risks), match.risks, overlap(match.risks, question.risks));
+  const { newRisks = [] } = match;
+  const brought = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
+  if (newRisks.length > 0) ask("new risks", list(brought), newRisks, overlap(newRisks, brought));
+  for (const [argument, values] of Object.entries(match.args)) {
+    const given = Object.hasOwn(question.args, argument) ? question.args[argument] : undefined;
+    ask(`argument ${argument}`, given ?? "not given", values, given !== undefined && isTyped(argument, values, given));
+  }
+  return conditions;
+}
+
+function isTyped(argument: string, values: readonly string[], given: string): boolean {
+  const alike = values.map((value) => spelled(argument, value));
+  return fitsAny(values, given) || alike.includes(spelled(argument, given));
+}
+
+/**
+ * On who asks, and on who gains access. What denies people is meant for what they are given, too, whoever asks for it: it matches
+ * where either of the two is one of them. A rule that speaks of the beneficiary itself means the asker alone by the rest.
+ */
+export function peopleConditions(match: Match, { who, beneficiary }: Question, denies: boolean): readonly Condition[] {
+  const ofAsker = whoConditions(match, who, "the asker");
+  if (match.beneficiary !== undefined)
+    return [...ofAsker, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
+  if (!denies || beneficiary === undefined) return ofAsker;
+  return surest(ofAsker, whoConditions(match, beneficiary, "who gains access"));
+}
+
+/** Slack's admins edit its user groups, so where a rule requires sign-in they are as good as unknown: they allow nothing, and still restrict. */
+export function withSureGroups(match: Match, question: Question): Question {
+  const { who, beneficiary } = question;
+  const asker = sureAs(match, who);
+  const gainer = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
+  if (gainer === (beneficiary ?? who)) return asker === who ? question : { ...question, who: asker };
+  return { ...question, who: asker, beneficiary: gainer };
+}
+
+function sureAs(match: Pick<PersonMatch, "assurance">, who: Asker): Asker {
+  const { groups, weakGroups = [], unknownGroups = [] } = who;
+  if (weakGroups.length === 0 || !requiresSignIn(match)) return who;
+  const sure = groups.filter((group) => !weakGroups.includes(group));
+  return { ...who, groups: sure, unknownGroups: [...unknownGroups, ...weakGroups] };
+}
+
+export function requiresSignIn({ assurance = "none" }: Pick<PersonMatch, "assurance">): boolean {
+  return assurances.indexOf(assurance) >= assurances.indexOf("linked");
+}
+
+function whoConditions(match: PersonMatch, who: Asker, whom: string): readonly Condition[] {
+  const conditions: Condition[] = [];
+  const { groups, subjects = [], onCall = [], assurance } = match;
+  const of = whom === "the asker" ? "" : `${whom}, `;
+  if (groups.length > 0) conditions.push(groupCondition(groups, who, whom));
+  if (subjects.length > 0) conditions.push(subjectCondition(subjects, who, whom));
+  if (onCall.length > 0) {
+    const given = who.onCall === undefined ? "not known" : list(who.onCall);
+    conditions.push(asks(`${of}on call for`, given, onCall, onShift(onCall, who)));
+  }
+  if (assurance !== undefined && assurance !== "none")
+    conditions.push({
+      says: `${of}known by: ${assuranceWords[who.assurance]}; the rule asks for ${assuranceWords[assurance]}`,
+      holds: assurances.indexOf(who.assurance) >= assurances.indexOf(assurance) ? "yes" : "unlinked",
+    });
+  return conditions;
+}
+
+/** Of whom it is not known whether they are in a group, because they have not signed in or did too long ago. */
+function groupCondition(groups: Match["groups"], who: Asker, whom: string): Condition {
+  const unknown = unknownAmong(groups, who);
+  const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : "no";
+  const given = holds === "unlinked" ? `${list(who.groups)}; not known for ${list(unknown)}` : list(who.groups);
+  return asks(`groups of ${whom}`, given, groups, holds);
+}
+
+export function unknownAmong(groups: readonly GroupName[], { unknownGroups = [] }: Asker): readonly GroupName[] {
+  return groups.filter((group) => unknownGroups.includes(group));
+}
+
+/** Whoever has not signed in may be any of those who are named by their sign-in. */
+function subjectCondition(subjects: readonly string[], who: Asker, whom: string): Condition {
+  const given = [who.userId, who.subject ?? ""].filter((name) => name !== "");
+  const isNamed = overlap(subjects, given);
+  const mayBe = mayBeNamed(subjects, who);
+  return asks(whom, `${list(given)}${mayBe ? ", not signed in" : ""}`, subjects, mayBe ? "unlinked" : yesOrNo(isNamed));
+}
+
+export function mayBeNamed(subjects: readonly string[], who: Asker): boolean {
+  if (!isSubjectUnknown(who) || subjects.includes(who.userId)) return false;
+  return subjects.some((one) => subjectIn(one) !== null);
+}
+
+export function isSubjectUnknown({ subject, assurance }: Asker): boolean {
+  return !subject && assurances.indexOf(assurance) < assurances.indexOf("linked");
+}
+
+function onShift(wanted: readonly string[], { onCall: now, unknownSchedules = [] }: Asker): Holds {
+  if (now === undefined) return "open";
+  if (overlap(wanted, now)) return "yes";
+  return overlap(wanted, unknownSchedules) ? "open" : "no";
+}
+
+const assuranceWords = {
+  none: "the Slack account",
+  directory: "the directory",
+  linked: "a sign-in",
+  "linked-step-up": "a fresh sign-in",
+} as const;
+
+function overlap(wanted: readonly string[], given: readonly string[]): boolean {
+  return wanted.some((one) => given.includes(one));
+}
+
+function list(names: readonly string[]): string {
+  return names.join(", ") || "none";
+}

@@ -1,0 +1,102 @@
+// What is said where no rule lets something, and where it is not known whether one would: a sign-in may be all that is missing.
+
+import { assurances } from "../../core/person.ts";
+import type { Asker, Decision, PersonMatch, Place, Question, Rule } from "../../core/policy/policy.ts";
+import { openingWords } from "../../core/policy/rule-verbs.ts";
+import { describePlace, type Matched } from "./match.ts";
+import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
+
+type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
+
+export interface Tried {
+  readonly rule: Rule;
+  readonly matched: Matched;
+}
+
+/** Where only a sign-in is missing, the refusal says so, whose it is, and names the rule that would let. */
+export function noRule(tried: readonly Tried[], question: Question, place: number): Denial {
+  const what = `“${question.verb}”${placeWords(question.places[place])}`;
+  const waiting = tried.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
+  if (waiting === undefined) {
+    const system = question.places[place]?.system;
+    const needed = `${openingWords(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;
+    const why = system === undefined ? notAllowed(question.who) : `only a rule with “${needed}” can allow it`;
+    return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${what}: ${why}.` };
+  }
+  const { name, match } = waiting.rule;
+  const { who, beneficiary = who } = question;
+  const weak = [...onlyInSlack(match, who), ...onlyInSlack(match.beneficiary ?? { groups: [] }, beneficiary)];
+  if (weak.length > 0) {
+    const reason = `You may not use ${what}: rule ${name} requires sign-in, so the Slack user group of ${weak.join(" or ")} does not count. An admin can add “members” or “idpGroups” to the group.`;
+    return { kind: "deny", code: "no-rule", rule: "", reason };
+  }
+  if (isKnown(match, who) && match.beneficiary !== undefined && beneficiary !== who) {
+    const missing = unknownOf(match.beneficiary, beneficiary, other) || " The person who gets the access is not.";
+    const reason = `${what} is only for giving access to ${peopleWords(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
+    return { kind: "deny", code: "denied-by-policy", rule: name, reason };
+  }
+  const asked = isKnown(match, who) ? { ...match, ...match.beneficiary } : match;
+  const unknown = unknownOf(asked, who, you);
+  const code = unknown !== "" && who.subject ? "groups-too-old" : "not-linked";
+  const only = unknown === "" ? "only " : "";
+  return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${peopleWords(asked, unknown)}.${unknown}` };
+}
+
+/** The rule's groups that a person is in by Slack's user groups alone, where no sign-in would change that. */
+function onlyInSlack(match: PersonMatch, who: Asker): readonly string[] {
+  const mine = match.groups.filter((group) => who.groups.includes(group));
+  const isWeak = requiresSignIn(match) && mine.every((group) => who.weakGroups?.includes(group) === true);
+  return isWeak && requiresSignIn(who) ? mine : [];
+}
+
+function notAllowed({ groups, agent }: Asker): string {
+  if (agent !== undefined) return "no policy rule allows it for this agent";
+  if (groups.length === 0) return "no policy rule allows it for you";
+  return `no policy rule allows it for your ${groups.length === 1 ? "group" : "groups"} (${groups.join(", ")})`;
+}
+
+/** What to add to a denial that may not be about these people at all; "" where it is known that it is. */
+export function unsureWords({ match }: Rule, { who, beneficiary }: Question): string {
+  const ofAsker = unknownOf(match, who, you);
+  if (ofAsker !== "") return `${ofAsker} If it is not about you, type \`/ops login\`.`;
+  if (beneficiary === undefined) return "";
+  const ofOther = unknownOf(match.beneficiary ?? match, beneficiary, other);
+  return ofOther === "" ? "" : `${ofOther} If it is not about them, ask them to type \`/ops login\`.`;
+}
+
+interface Words {
+  readonly areNot: string;
+  readonly their: string;
+  readonly are: string;
+  readonly them: string;
+}
+
+const you: Words = { areNot: "You are", their: "your", are: "you are", them: "you" };
+const other: Words = { areNot: "The person who gets the access is", their: "their", are: "they are", them: "them" };
+
+/** Where a rule hangs on groups, or on a sign-in, of which it is not known whether they are this person's. */
+function unknownOf(match: PersonMatch, who: Asker, { areNot, their, are, them }: Words): string {
+  const unknown = match.groups.some((group) => who.groups.includes(group)) ? [] : unknownAmong(match.groups, who);
+  if (unknown.length > 0) {
+    const why = who.subject ? `The groups of ${their} last sign-in expired` : `${areNot} not signed in`;
+    return ` ${why}, so I can't tell whether ${are} in ${unknown.join(" or ")}.`;
+  }
+  return mayBeNamed(match.subjects ?? [], who)
+    ? ` ${areNot} not signed in, so I can't tell whether this rule is about ${them}.`
+    : "";
+}
+
+/** Whether nothing that the rule asks of this person hangs on a sign-in. */
+function isKnown(match: PersonMatch, who: Asker): boolean {
+  const isSureEnough = assurances.indexOf(who.assurance) >= assurances.indexOf(match.assurance ?? "none");
+  return isSureEnough && unknownOf(match, who, you) === "";
+}
+
+function peopleWords(match: PersonMatch, unknown = ""): string {
+  if (unknown === "") return `people who are signed in${match.assurance === "linked-step-up" ? " freshly" : ""}`;
+  return match.groups.length > 0 ? `people in ${match.groups.join(" or ")}` : "the people whom the rule names";
+}
+
+function placeWords(place: Place | undefined): string {
+  return place === undefined ? "" : ` on ${describePlace(place)}`;
+}

@@ -1,0 +1,48 @@
+// When would what is refused now be let? Where only a window of time stands in between: hours, calendars, freezes.
+import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
+import { type Edge, edgesOf, edgesOfWindow } from "../freezes/edges.ts";
+import { localTime } from "../freezes/freeze.ts";
+import { clockWords } from "../quorum/hours.ts";
+import type { Span } from "../freezes/local-time.ts";
+import { decidePolicy } from "./policy.ts";
+
+/** How far ahead is looked: two weeks of hours, and every end of a holiday within them. */
+const daysAhead = 14;
+const weekdays = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+export interface OpensAt extends Edge {
+  readonly decision: Exclude<Decision, { kind: "deny" }>;
+}
+
+/** The first moment at which the same question is not refused; null when none is near, or it is not refused now. */
+export function opensAt(policy: Policy, question: Question): OpensAt | null {
+  if (decidePolicy(policy, question).kind !== "deny") return null;
+  const span = { from: question.now, days: daysAhead };
+  for (const { at, zone } of momentsOf(policy, span)) {
+    const decision = decidePolicy(policy, { ...question, now: at });
+    if (decision.kind !== "deny") return { at, zone, decision };
+  }
+  return null;
+}
+
+/** "It is allowed from 08:00 (Europe/Berlin)." */
+export function opensWords({ at, zone, decision }: OpensAt, now: number): string {
+  const then = localTime(at, zone);
+  const isToday = then.date === localTime(now, zone).date;
+  const day = isToday ? "" : `${weekdays[then.day - 1] ?? ""} ${then.date} `;
+  const what = decision.kind === "allow" ? "It is allowed" : "It is allowed with approvals";
+  return `${what} from ${day}${clockWords(then.minute)} (${zone}).`;
+}
+
+/** Every beginning and end of a window, in order. */
+function momentsOf({ rules, freezes, breakGlass }: Policy, span: Span): readonly Edge[] {
+  const matches = [...rules, ...freezes, ...(breakGlass === undefined ? [] : [breakGlass])].map(({ match }) => match);
+  const moments = [
+    ...matches.flatMap((match) => edgesOf(match, span)),
+    ...freezes.flatMap(({ window }) => edgesOfWindow(window, span)),
+  ];
+  const last = span.from + span.days * 86_400_000;
+  const ahead = moments.filter(({ at }) => at > span.from && at <= last);
+  const unique = new Map(ahead.map((moment) => [moment.at, moment]));
+  return [...unique.values()].sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,275 @@
+// The decision of a policy on a question, with the tree of its reasons.
+
+import { drillVerb } from "../../core/records/drill.ts";
+import { isInWindow } from "../../core/records/freezes.ts";
+import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
+import { statementVerb } from "../../core/records/statement.ts";
+import { decideForAgent } from "./for-agents.ts";
+import { isInForce } from "../freezes/freeze.ts";
+import { withGlass } from "./glass-decision.ts";
+import { concerns, impliedBy, withIntent } from "./implied.ts";
+import { withPowers } from "./incident-powers.ts";
+import { type Measured, measure } from "./limits.ts";
+import { type Matched, matchQuestion } from "./match.ts";
+import { bothWays } from "./match-agent.ts";
+import { ciConditions } from "./match-ci.ts";
+import { gateConditions, gateWords, isGate } from "./match-gate.ts";
+import { incidentConditions } from "./match-incident.ts";
+import { noRule, type Tried, unsureWords } from "./no-rule.ts";
+import { stepsAsked, withPart, withStep } from "./steps.ts";
+import { stricterDecision } from "./stricter-decision.ts";
+import { stricter } from "./strictest.ts";
+
+/** Whoever is a member may ask what there is, who they are, and sign in and out: else nobody could become linked. */
+const aboutOneself: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami"]);
+
+export function isAboutOneself(verb: string): boolean {
+  return aboutOneself.has(verb);
+}
+
+/** A rule that lets all verbs about the bot's own requests (`actions: own`) is not meant to let these. */
+const byNameOnly: ReadonlySet<string> = new Set(["unlink"]);
+
+/** The rules that have a say on a verb: what takes from others is only let by a rule that names it. */
+export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
+  // Not even `verbs: "*"` allows a drill. The other rules have their say on the change that its fault makes.
+  if (verb === drillVerb)
+    return rules.filter(
+      ({ effect, match }) => effect.kind === "deny" || match.verbs.some((one) => one.startsWith("drill")),
+    );
+  if (!byNameOnly.has(verb)) return rules;
+  return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.length > 0);
+}
+
+/**
+ * Each place is decided by all rules that match it; the strictest of all places is the decision. So a manifest cannot shed a
+ * rule by adding an object elsewhere, and a place that no rule surely lets denies the whole. The order of rules never matters.
+ */
+export function decidePolicy(policy: Policy, question: Question): Decision {
+  if (question.who.agent !== undefined)
+    return decideForAgent(policy, question, (asked, step) =>
+      decideOne(step?.at === undefined ? policy : { ...policy, freezes: [] }, asked),
+    );
+  return withPowers(policy, question, (asked) => decideWithSteps(policy, asked));
+}
+
+function decideWithSteps(policy: Policy, question: Question): Decision {
+  if (question.steps === undefined) return decideOne(policy, question);
+  const unfrozen = { ...policy, freezes: [] };
+  return stepsAsked(question).reduce(
+    (whole, step) => {
+      const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
+      const isSamePlan = step.step === step.verb && step.typed === question.typed && step.typed !== undefined;
+      return isSamePlan ? withPart(whole, decision, countsAs(question, step)) : withStep(whole, decision, step.step);
+    },
+    decideOne(policy, question),
+  );
+}
+
+function decideOne(policy: Policy, question: Question): Decision {
+  const decision = decideAsAsked(policy, question);
+  const { cataloguedRisks: catalogued = [] } = question;
+  if (catalogued.length === 0) return decision;
+  // The catalogue grows: what it newly knows of a plan must not meet a rule that lets more, or that replaces a stricter one.
+  const risks = question.risks.filter((risk) => !catalogued.includes(risk));
+  return stricterDecision(decision, decideAsAsked(policy, { ...question, risks }));
+}
+
+function decideAsAsked(policy: Policy, question: Question): Decision {
+  if (question.verb !== "breakglass") return decideWithImplied(policy, question);
+  // The rules say who may use the verb; the section says for which requests.
+  const decision = decideByRules(policy, { ...question, places: [], risks: [] });
+  return withGlass(policy.breakGlass, question, decision);
+}
+
+function decideWithImplied(policy: Policy, question: Question): Decision {
+  const whole = decideByRules(policy, withIntent(policy, question));
+  return impliedBy(policy, question).reduce((sum, part) => {
+    if (sum.kind === "deny" || !isRestricted(policy, part)) return sum;
+    const prefix = countsAs(question, part);
+    return withPart(sum, decideByRules(policy, part, question), prefix);
+  }, whole);
+}
+
+function countsAs({ verb }: Question, part: Question): string {
+  return part.verb === verb ? "" : `“${verb}” counts as “${part.verb}” here. `;
+}
+
+function isRestricted(policy: Policy, part: Question): boolean {
+  const restricting = policy.rules.filter(({ effect, limits }) => effect.kind !== "allow" || limits !== undefined);
+  return [...restricting, ...policy.freezes].some(({ match }) => concerns(match, part));
+}
+
+/** With `origin`, the question is one that it implies: no rule needs to allow it, and the origin's own replacements hold. */
+function decideByRules(policy: Policy, question: Question, origin?: Question): Decision {
+  if (isAboutOneself(question.verb)) return { kind: "allow", rules: [], because: [], policy: policy.digest };
+  const freeze = policy.freezes.find((candidate) => freezes(candidate, question));
+  const all = rulesFor(policy, question.verb)
+    .filter((rule) => rule.replaces !== null || concerns(rule.match, question))
+    .map((rule) => ({ rule, matched: matchRule(rule, policy, question) }));
+  const tried = all.filter(({ rule }) => concerns(rule.match, question));
+  const replacing = [...all, ...(origin === undefined ? [] : replacementsOf(policy, origin, question))];
+  const inForce = rulesInForce(tried, replacing, Math.max(question.places.length, 1));
+  const measured = new Map(tried.map(({ rule }) => [rule, measure(rule, placesOf(rule, inForce, question))]));
+  const because = [
+    ...policy.freezes.filter((candidate) => candidate === freeze).map(freezeNode),
+    ...tried.map((each) => ruleNode(each, inForce, measured.get(each.rule))),
+  ];
+  const shared = { because, policy: policy.digest };
+  // A gate opens by itself, so what denies for good is told first.
+  for (const { rule } of tried.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
+    if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
+      if (isGate(rule))
+        return { kind: "deny", code: "gate-closed", rule: rule.name, reason: gateWords(rule, question), ...shared };
+      const reason = `${rule.effect.reason}${unsureWords(rule, question)}`;
+      return { kind: "deny", code: "denied-by-policy", rule: rule.name, reason, ...shared };
+    }
+  }
+  const uncovered = origin === undefined ? uncoveredPlace(tried, inForce) : -1;
+  if (uncovered >= 0) return { ...noRule(tried, question, uncovered), ...shared };
+  for (const [rule, { exceeded }] of measured)
+    if (exceeded !== null) return { kind: "deny", code: "over-limit", rule: rule.name, reason: exceeded, ...shared };
+  if (freeze !== undefined)
+    return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...shared };
+  const deciding = tried.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
+  const requirement = requirementOf(deciding);
+  if (requirement === null && origin === undefined && alwaysCountersigned.has(question.verb))
+    return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
+  if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
+  const asking = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
+  if (tellsOfRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
+  if (question.verbKind !== "change") return { ...cannotWait(question, asking), ...shared };
+  return { kind: "approvals", rules: asking, requirement, ...shared };
+}
+
+/** So a rule for `drain` can replace one about `delete`, and only by naming it. */
+function replacementsOf(policy: Policy, { verb, args }: Question, part: Question): readonly Tried[] {
+  return rulesFor(policy, verb)
+    .filter(({ replaces }) => replaces !== null)
+    .map((rule) => ({ rule, matched: matchRule(rule, policy, { ...part, verb, args }) }));
+}
+
+/** It shows what a rule would ask for, and nothing that the rule keeps: so what asks for approvals lets it. */
+export function tellsOfRules(verb: string): boolean {
+  return verb === "can-i";
+}
+
+/** What no rule can let one person do alone: whoever changes the policy could let themselves do anything, and a schedule acts for months. */
+const alwaysCountersigned: ReadonlySet<string> = new Set([
+  "policy apply",
+  "schedule",
+  "window open",
+  "access review start",
+  statementVerb,
+]);
+
+/** What is answered or done at once cannot wait for votes; to answer it without them would be to forget the rule. */
+function cannotWait({ verb, verbKind }: Question, asking: readonly string[]): Denial {
+  const [rule = ""] = asking;
+  const which = asking.length === 1 ? `rule “${rule}” asks` : `rules “${asking.join("” and “")}” ask`;
+  const what = verbKind === "read" ? "only reads" : "runs at once";
+  const reason = `“${verb}” ${what}, so it can't wait for the approvals that ${which} for. An admin can add “actions: change” to ${asking.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
+  return { kind: "deny", code: "cannot-wait", rule, reason };
+}
+
+function neverAlone(verb: string): string {
+  return `“${verb}” always needs an approval, and the matching rules ask for none. An admin must add a rule that asks for one.`;
+}
+
+/** Whether a freeze stops this question now: changes of clusters only; the bot's own settings, such as halt, have no place. */
+export function freezes(freeze: Freeze, question: Question): boolean {
+  if (question.verbKind !== "change" || question.dryRun || question.places.length === 0) return false;
+  if (!isInForce(freeze.window, question.now) || !concerns(freeze.match, question)) return false;
+  const { except } = freeze;
+  return bothWays(question).some((asked) => {
+    const { places } = matchQuestion(freeze.name, freeze.match, "denies", asked);
+    if (except === undefined) return places.size > 0;
+    return question.places.some((place, index) => places.has(index) && !isInWindow(except, place));
+  });
+}
+
+type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
+
+const stances = { allow: "permits", deny: "denies", approvals: "restricts" } as const;
+
+function matchRule(rule: Rule, { rules }: Policy, question: Question): Matched {
+  const ofIncidents = incidentConditions(rule, rules, question);
+  return matchQuestion(rule.name, rule.match, stances[rule.effect.kind], question, (place) => [
+    ...ofIncidents(place),
+    ...ciConditions(rule.match, question),
+    ...gateConditions(rule.match, question),
+  ]);
+}
+
+/**
+ * Per place, the rules that count: they match, and no rule that surely matches and counts there replaces them. In a circle of
+ * replacements, which loading refuses, none counts.
+ */
+function rulesInForce(
+  tried: readonly Tried[],
+  replacing: readonly Tried[],
+  places: number,
+): readonly ReadonlySet<Rule>[] {
+  return Array.from({ length: places }, (_, place) => {
+    const matching = tried.filter(({ matched }) => matched.places.has(place)).map(({ rule }) => rule);
+    const sure = replacing.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
+    return new Set(matching.filter((rule) => counts(rule, sure, new Set())));
+  });
+}
+
+function counts(rule: Rule, sure: readonly Rule[], seen: ReadonlySet<Rule>): boolean {
+  if (seen.has(rule)) return false;
+  const further = new Set([...seen, rule]);
+  return !sure.some((other) => other.replaces === rule.name && other !== rule && counts(other, sure, further));
+}
+
+/** The first place that no rule surely lets, or -1: what only may match adds its demands, and lets nothing. */
+function uncoveredPlace(tried: readonly Tried[], inForce: readonly ReadonlySet<Rule>[]): number {
+  return inForce.findIndex(
+    (rules, place) =>
+      !tried.some(({ rule, matched }) => rule.effect.kind !== "deny" && rules.has(rule) && matched.surely.has(place)),
+  );
+}
+
+function placesOf(rule: Rule, inForce: readonly ReadonlySet<Rule>[], question: Question) {
+  return question.places.filter((_, place) => inForce[place]?.has(rule) === true);
+}
+
+function requirementOf(rules: readonly Rule[]): Requirement | null {
+  let requirement: Requirement | null = null;
+  for (const { effect } of rules) {
+    if (effect.kind !== "approvals") continue;
+    requirement = requirement === null ? effect.requirement : stricter(requirement, effect.requirement);
+  }
+  return requirement;
+}
+
+function ruleNode({ rule, matched }: Tried, inForce: readonly ReadonlySet<Rule>[], measured?: Measured): Because {
+  const stands = inForce.some((rules) => rules.has(rule));
+  const of = [...matched.because, ...(measured?.because ?? [])];
+  return { rule: rule.name, says: standWords(rule, matched, { stands, measured }), holds: stands, of };
+}
+
+function standWords(
+  rule: Rule,
+  matched: Matched,
+  { stands, measured }: { readonly stands: boolean; readonly measured: Measured | undefined },
+): string {
+  if (matched.places.size === 0)
+    return matched.ifLinked.size > 0 ? "matches only people who are signed in" : "does not match";
+  if (!stands) return "matches, but is replaced";
+  if (measured !== undefined && measured.exceeded !== null) return `matches, but denies: ${measured.exceeded}`;
+  if (rule.effect.kind === "approvals" && matched.surely.size === 0)
+    return "may match: asks for approvals, lets nothing";
+  return effectWords[rule.effect.kind];
+}
+
+function freezeNode(freeze: Freeze): Because {
+  return { rule: freeze.name, says: `freezes changes now: ${freeze.reason}`, holds: true, of: [] };
+}
+
+const effectWords = {
+  allow: "matches and allows",
+  deny: "matches and denies",
+  approvals: "matches and asks for approvals",
+} as const;

@@ -1,0 +1,29 @@
+// The one way in which a question to the policy is put together: the bot's own, and those of `can-i`, `policy why` and cases.
+import type { Asker, Question } from "../../core/policy/policy.ts";
+
+export interface Asked extends Omit<Question, "beneficiary" | "reason"> {
+  /** Who gains access by it; null where it gives nobody any. */
+  readonly beneficiary: Asker | null;
+  /** undefined where nobody was asked for one yet. */
+  readonly reason?: string | null | undefined;
+}
+
+export function questionOf({ beneficiary, reason, ...asked }: Asked): Question {
+  return {
+    ...asked,
+    args: spelledOnce(asked.args),
+    ...(beneficiary === null || isSame(asked.who, beneficiary) ? {} : { beneficiary }),
+    risks: [...new Set(asked.risks)],
+    ...(reason === undefined ? {} : { reason }),
+  };
+}
+
+/** `--as TOKEN` is `--as token` to the verb, so it is to expressions. */
+function spelledOnce(args: Question["args"]): Question["args"] {
+  return args.as === undefined ? args : { ...args, as: args.as.toLowerCase() };
+}
+
+function isSame(who: Asker, other: Asker): boolean {
+  if (who.userId !== "" && who.userId === other.userId) return true;
+  return who.subject !== undefined && who.subject !== null && who.subject === other.subject;
+}

@@ -1,0 +1,70 @@
+// A procedure needs what it needs itself, and what each of its steps would need if it were typed.
+import { agentsRule } from "../../core/records/agent.ts";
+import type { Because, Decision, Question, Requirement, StepQuestion } from "../../core/policy/policy.ts";
+import type { Under } from "../../core/records/request.ts";
+import { withCasting } from "../quorum/casting.ts";
+import { meetsToo } from "../quorum/each-need.ts";
+import { meetingEach } from "./strictest.ts";
+
+export function stepsAsked({
+  steps = [],
+  who,
+  dryRun,
+  now,
+  reason,
+  incidents,
+  ci,
+  gates,
+}: Question): readonly (Question & StepQuestion)[] {
+  return steps.map((step) => ({
+    ...step,
+    who,
+    dryRun,
+    now: step.at ?? now,
+    ...(incidents === undefined ? {} : { incidents }),
+    ...(ci === undefined ? {} : { ci }),
+    ...(gates === undefined ? {} : { gates }),
+    ...(reason === undefined ? {} : { reason }),
+  }));
+}
+
+/** The same people may approve every step, as they could if the steps were requests of their own. */
+export function withStep(whole: Decision, step: Decision, name: string): Decision {
+  return withPart(whole, step, `Step “${name}”: `);
+}
+
+/** `prefix` stands before the reason of the part's denial. */
+export function withPart(whole: Decision, step: Decision, prefix: string): Decision {
+  if (whole.kind === "deny" || step.kind === "allow") return whole;
+  if (step.kind === "deny") return { ...step, reason: `${prefix}${step.reason}` };
+  if (whole.kind === "allow") return step;
+  const others = step.rules.filter((rule) => !whole.rules.includes(rule));
+  if (others.length === 0 && covers(whole.requirement, step.requirement)) return whole;
+  const isOther = ({ rule }: Because): boolean => others.includes(rule);
+  return {
+    ...whole,
+    rules: [...whole.rules, ...others],
+    because: [...whole.because.filter((one) => !isOther(one)), ...step.because.filter(isOther)],
+    requirement: meetingEach(whole.requirement, step.requirement),
+  };
+}
+
+/** Whether the votes that met one requirement surely meet the other. */
+export function covers(met: Requirement | null, asked: Requirement): boolean {
+  if (met === null) return false;
+  const [have, need] = [withCasting(met), withCasting(asked)];
+  return (need.kind === "each" ? need.of : [need]).every((part) => meetsToo(have, part));
+}
+
+/** Whether people have approved enough for this decision. The built-in rule for agents only asks that somebody has. */
+export function isEnough(met: Requirement | null, decision: Exclude<Decision, { kind: "deny" }>): boolean {
+  if (decision.kind === "allow" || covers(met, decision.requirement)) return true;
+  return met !== null && decision.rules.length === 1 && decision.rules[0] === agentsRule;
+}
+
+/** A step needs no votes of its own while those of its procedure are enough. */
+export function withVotesOf(under: Under, decision: Decision): Decision {
+  if (decision.kind !== "approvals" || !isEnough(under.met, decision)) return decision;
+  const { rules, because, policy } = decision;
+  return { kind: "allow", rules, because, policy };
+}

@@ -1,0 +1,15 @@
+// Of two answers to one question, one that is at least as strict as each of them.
+import type { Decision } from "../../core/policy/policy.ts";
+import { stricter } from "./strictest.ts";
+
+export function stricterDecision(first: Decision, second: Decision): Decision {
+  if (first.kind === "deny" || second.kind === "allow") return first;
+  if (second.kind === "deny" || first.kind === "allow") return second;
+  const others = second.rules.filter((rule) => !first.rules.includes(rule));
+  if (others.length === 0) return first;
+  return {
+    ...first,
+    rules: [...first.rules, ...others],
+    requirement: stricter(first.requirement, second.requirement),
+  };
+}

@@ -1,0 +1,112 @@
+// Several requirements as one that satisfies each of them.
+import type { Casting, Defaulted, Need, ReasonRule, Requirement } from "../../core/policy/policy.ts";
+import { askingOf } from "./asking.ts";
+import { bothNeeds } from "../quorum/both-needs.ts";
+import { castingOf, isCastAlike, mapVotes, votesIn, withCasting } from "../quorum/casting.ts";
+import { eachNeed } from "../quorum/each-need.ts";
+import { freshOf, isCastToo, sharedOf, stricterCasting, union } from "./stricter-casting.ts";
+
+/**
+ * What rules ask for that count together. Meeting the result meets each of them; in whichever order requirements are joined, and
+ * however often, the meaning is the same.
+ */
+export function stricter(a: Requirement, b: Requirement): Requirement {
+  if (isShared(a, b)) return each(a, b);
+  const [ours, theirs] =
+    isPlain(a, b) && isCastAlike(freshOf(a), freshOf(b)) ? [a.need, b.need] : [beside(a, b), beside(b, a)];
+  return withoutSameCasting({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
+}
+
+/**
+ * What a request was asked under and what the policy asks for now: votes that meet each by itself are enough, since no policy ever
+ * asked for both at once.
+ */
+export function meetingEach(before: Requirement, now: Requirement): Requirement {
+  return each(withAllSaid(before), withAllSaid(now));
+}
+
+/** Each counted by itself, with whoever counts for it. */
+function each(a: Requirement, b: Requirement): Requirement {
+  const isAlike = isPlain(a, b) && isCastAlike(castingOf(a), castingOf(b));
+  const need = isAlike ? eachNeed(a.need, b.need) : eachNeed(withCasting(a), withCasting(b));
+  return withoutSameCasting({ ...strictest(a, b), need });
+}
+
+/** No vote of either says for itself how it must be cast. */
+function isPlain(...requirements: readonly Requirement[]): boolean {
+  return requirements.every(({ need }) => votesIn(need).every(({ cast }) => cast === undefined));
+}
+
+function isShared(a: Requirement, b: Requirement): boolean {
+  return a.onePersonMeets === "several-rules" && b.onePersonMeets === "several-rules";
+}
+
+/** Where every vote is asked what the requirement as a whole asks, none of them has to say it. */
+function withoutSameCasting(requirement: Requirement): Requirement {
+  const isSame = ({ cast }: { readonly cast?: Casting }): boolean => cast !== undefined && isCastToo(cast, requirement);
+  if (!votesIn(requirement.need).every(isSame)) return requirement;
+  return { ...requirement, need: mapVotes(requirement.need, ({ cast: _, ...votes }) => votes) };
+}
+
+/** Each vote of a rule beside another one: a fresh sign-in is asked of those whose vote that rule needs, all else of everybody. */
+function beside(rule: Requirement, other: Requirement): Need {
+  return withCasting(rule, (cast) => stricterCasting(cast, sharedOf(other)));
+}
+
+function withAllSaid({ said: _, ...requirement }: Requirement): Requirement {
+  return requirement;
+}
+
+/** The top of the result is the strictest of all: of any one vote its own `cast` says what is asked. */
+function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
+  return {
+    ...(isShared(a, b) ? { onePersonMeets: "several-rules" } : {}),
+    ...saidOf(a, b),
+    denyThreshold: leastSaid("denyThreshold", a, b),
+    vetoGroups: union(a.vetoGroups, b.vetoGroups),
+    expiresInMs: leastSaid("expiresInMs", a, b),
+    startWithinMs: leastSaid("startWithinMs", a, b),
+    reasonToAsk: stricterReason(a.reasonToAsk, b.reasonToAsk),
+    reasonToApprove: stricterReason(a.reasonToApprove, b.reasonToApprove),
+    tell: union(a.tell, b.tell),
+    ...unions(a, b),
+    ...askingOf(a, b),
+    ...stricterCasting(a, b),
+  };
+}
+
+/** A rule that leaves it to the defaults does not tighten what another one says. */
+function leastSaid(field: Defaulted, a: Requirement, b: Requirement): number {
+  const saying = [a, b].filter(({ said }) => said === undefined || said.includes(field));
+  return Math.min(...(saying.length === 0 ? [a, b] : saying).map((one) => one[field]));
+}
+
+function saidOf(a: Requirement, b: Requirement): Pick<Requirement, "said"> {
+  return a.said === undefined || b.said === undefined ? {} : { said: [...new Set([...a.said, ...b.said])].sort() };
+}
+
+/** Of different patterns each must be found in the reason. */
+function stricterReason(a: ReasonRule, b: ReasonRule): ReasonRule {
+  if (a.kind === "optional") return b;
+  if (b.kind === "optional") return a;
+  if (a.kind === "required") return b;
+  if (b.kind === "required") return a;
+  const first = { pattern: a.pattern, example: a.example };
+  const others = [...(a.also ?? []), { pattern: b.pattern, example: b.example }, ...(b.also ?? [])];
+  const also = others.filter(
+    ({ pattern }, index) =>
+      pattern !== first.pattern && others.findIndex((other) => other.pattern === pattern) === index,
+  );
+  return { kind: "pattern", ...first, ...(also.length === 0 ? {} : { also }) };
+}
+
+/** What is in neither stays out: requirements that were stored before these words compare as they were. */
+function unions(a: Requirement, b: Requirement): Pick<Requirement, "tellPeople" | "tellGroups" | "tickets"> {
+  const tickets = [...(a.tickets ?? []), ...(b.tickets ?? [])];
+  const known = new Map(tickets.map((ticket) => [JSON.stringify([ticket.pattern, ticket.link]), ticket]));
+  return {
+    ...(a.tellPeople || b.tellPeople ? { tellPeople: union(a.tellPeople ?? [], b.tellPeople ?? []) } : {}),
+    ...(a.tellGroups || b.tellGroups ? { tellGroups: union(a.tellGroups ?? [], b.tellGroups ?? []) } : {}),
+    ...(known.size > 0 ? { tickets: [...known.values()] } : {}),
+  };
+}

@@ -1,0 +1,33 @@
+// Of several ways to be approved, the one that people are told: nearest to being met, and with the most who can.
+import type { Need } from "../../core/policy/policy.ts";
+import { openPart, solve, type Voter } from "./quorum.ts";
+
+/** `able`: how many people can help with a need that leaves no choice. */
+export function easiestWay(need: Need, voters: readonly Voter[], able: (way: Need) => number): Need {
+  const [first, ...others] = [...waysIn(need)];
+  if (first === undefined || others.length === 0) return first ?? need;
+  const measured = [first, ...others].map((way) => {
+    const { missing } = solve(openPart(way, voters), voters);
+    return { way, missing: missing.reduce((sum, { count }) => sum + count, 0) };
+  });
+  const least = Math.min(...measured.map(({ missing }) => missing));
+  const nearest = measured.filter(({ missing }) => missing === least).map(({ way }) => way);
+  if (nearest.length === 1) return nearest[0] ?? need;
+  return nearest.map((way) => ({ way, able: able(way) })).reduce((a, b) => (b.able > a.able ? b : a)).way;
+}
+
+/** The need with each choice made, in every way. */
+function* waysIn(need: Need): Generator<Need> {
+  if (need.kind === "votes") yield need;
+  else if (need.kind === "any") for (const part of need.of) yield* waysIn(part);
+  else for (const of of product(need.of)) yield { ...need, of };
+}
+
+function* product(needs: readonly Need[]): Generator<readonly Need[]> {
+  const [first, ...others] = needs;
+  if (first === undefined) {
+    yield [];
+    return;
+  }
+  for (const head of waysIn(first)) for (const tail of product(others)) yield [head, ...tail];
+}

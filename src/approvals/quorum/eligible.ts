@@ -1,0 +1,124 @@
+// Who can countersign a request now, and how many they are, in words.
+import type { GroupName, HumanId } from "../../core/ids.ts";
+import type { PersonRef } from "../../core/person.ts";
+import type { Need } from "../../core/policy/policy.ts";
+import type { Request } from "../../core/records/request.ts";
+import { waysToCast } from "./casting.ts";
+import { easiestWay } from "./easiest-way.ts";
+import type { Standing } from "../lifecycle/events.ts";
+import { neededWords } from "./needed.ts";
+import { isOwn } from "./own.ts";
+import { canHelp, openPart, type Voter } from "./quorum.ts";
+import { bestPlacesOn, rightsOn } from "./rights.ts";
+import { approversOf, quorumOf } from "./who-counts.ts";
+
+export interface Candidate extends Standing {
+  readonly person: PersonRef;
+}
+
+export interface Waiting {
+  /** "1 approval from payments-leads (4 people can approve)" */
+  readonly says: string;
+  /** The first half of it: "1 approval from payments-leads". */
+  readonly needed: string;
+  /** Somebody of no group can help too. */
+  readonly isAnybody: boolean;
+  /** How many could, once they have signed in. */
+  readonly unsure: number;
+  /** By name, of the groups that are asked; where anybody can, the others are not listed. */
+  readonly eligible: readonly PersonRef[];
+  /** Those of them who can help with what `needed` says: where there are several ways, it names the easiest. */
+  readonly easiest: readonly PersonRef[];
+  /** Those among `unsure` who only have to sign in anew, since what was known of them is too old. */
+  readonly lapsed: readonly PersonRef[];
+}
+
+/**
+ * Members of the needed groups, without the requester, the authors, any account of theirs, and those who have approved; only
+ * people whose vote could fill something that is missing now, and of stages only those whose turn it is. Whoever would have to
+ * sign in first is counted apart.
+ */
+export function waitingFor(request: Request, candidates: readonly Candidate[]): Waiting {
+  const standings = new Map(candidates.map(({ person, ...standing }) => [person.human, standing]));
+  const { requirement } = request;
+  if (requirement === null || quorumOf(request, standings).met) return nothingMore;
+  const voters = approversOf(request, standings);
+  const open = openPart(requirement.need, voters);
+  const voted = new Set(voters.map((voter) => voter.human));
+  const others = candidates.filter(
+    ({ person, active, alsoKnownAs = [] }) =>
+      active &&
+      ![person.human, ...alsoKnownAs].some((id) => voted.has(id)) &&
+      !isOwn(request, person.human, alsoKnownAs),
+  );
+  const asking = { ...request, requirement };
+  const placed = others.map((one) => ({ one, places: bestPlacesOn(asking, one.person.human, one) }));
+  const helps = helping(open, voters);
+  const able = placed.filter(({ places }) => helps(places));
+  const ways = waysToCast(requirement);
+  const among = (groups: readonly GroupName[]) => ({ groups: ways.flatMap(({ as }) => as(groups)) });
+  const once = onePerHuman(able.map(({ one }) => one));
+  const helpingWith = (way: Need) => {
+    const helpsThere = helping(openPart(way, voters), voters);
+    return onePerHuman(able.filter(({ places }) => helpsThere(places)).map(({ one }) => one));
+  };
+  const isForAnybody = (way: Need): boolean => canHelp(openPart(way, voters), voters, among([]));
+  const way = easiestWay(requirement.need, voters, (one) =>
+    isForAnybody(one) ? Number.POSITIVE_INFINITY : helpingWith(one).size,
+  );
+  const easiest = helpingWith(way);
+  const unsure = others.filter(
+    (one) => !once.has(one.person.human) && canHelp(open, voters, among(rightsOn(request, one.person.human, one).all)),
+  );
+  const counts = {
+    able: easiest.size,
+    others: once.size - easiest.size,
+    unsure: onePerHuman(unsure).size,
+    isAnybody: isForAnybody(way),
+  };
+  const byName = (refs: ReadonlyMap<HumanId, PersonRef>) =>
+    [...refs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const eligible = byName(once);
+  const lapsed = byName(onePerHuman(unsure.filter((one) => one.lapsedGroups !== undefined)));
+  const needed = neededWords(way, voters);
+  const { isAnybody, unsure: later } = counts;
+  const says = `${needed} (${whoCan(counts)})`;
+  return { says, needed, isAnybody, unsure: later, eligible, easiest: byName(easiest), lapsed };
+}
+
+const nothingMore: Waiting = {
+  ...{ says: "nothing more", needed: "nothing more", isAnybody: false, unsure: 0 },
+  ...{ eligible: [], easiest: [], lapsed: [] },
+};
+
+/** People of the same groups are one question: many wait for the answer, and groups are few. */
+function helping(need: Need, voters: readonly Voter[]): (places: Places) => boolean {
+  const known = new Map<string, boolean>();
+  return (places) => {
+    const key = JSON.stringify(places);
+    const answer = known.get(key) ?? canHelp(need, voters, places);
+    known.set(key, answer);
+    return answer;
+  };
+}
+
+type Places = Pick<Voter, "groups" | "lent">;
+
+function onePerHuman(candidates: readonly Candidate[]): ReadonlyMap<HumanId, PersonRef> {
+  return new Map(candidates.map(({ person }) => [person.human, person]));
+}
+
+/** Where somebody of no group can help, so can every full member of the workspace but the asker. */
+function whoCan(counts: {
+  readonly able: number;
+  readonly others: number;
+  readonly unsure: number;
+  readonly isAnybody: boolean;
+}): string {
+  if (counts.isAnybody) return "everybody but the requester can approve";
+  const able = counts.able === 1 ? "1 person can approve" : `${counts.able} people can approve`;
+  const others = counts.others === 0 ? "" : `, ${counts.others} more ${inAnotherWay}`;
+  return `${able}${others}${counts.unsure === 0 ? "" : `, ${counts.unsure} more once they sign in`}`;
+}
+
+export const inAnotherWay = "could instead";

@@ -1,0 +1,160 @@
+// Whether somebody may cast a vote now, and if not, what they would have to do for it.
+import type { GroupName, HumanId } from "../../core/ids.ts";
+import type { Requirement } from "../../core/policy/policy.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request, Vote } from "../../core/records/request.ts";
+import { isKnownEnough, leastAssurance } from "./assured.ts";
+import { type Way, waysToCast } from "./casting.ts";
+import type { LifeContext, Standing } from "../lifecycle/events.ts";
+import { hoursWords, isOpenAt, openingWords } from "./hours.ts";
+import { missingWords } from "./needed.ts";
+import { whyOwn } from "./own.ts";
+import { canFill, groupsOf, openPart, solve } from "./quorum.ts";
+import { approvingGroups, type Rights, rightsOn } from "./rights.ts";
+import { approversOf, mayStop } from "./who-counts.ts";
+
+export interface Ballot {
+  readonly human: HumanId;
+  readonly choice: Vote["choice"];
+  /** What they ask for, where it is no vote but takes the same right: "shorten". */
+  readonly deed?: string;
+}
+
+type Facts = Pick<LifeContext, "now" | "standings">;
+
+/** null when this person may cast this vote; a fresh sign-in is only asked for once all the rest is right (`freshEnough`). */
+export function mayVote(request: Request, ballot: Ballot, { now, standings }: Facts): Refusal | null {
+  const { requirement } = request;
+  const { human, choice, deed = choice } = ballot;
+  const standing = standings.get(human);
+  const cannot = `You can't ${deed} ${request.id}`;
+  const needed = `Still needed: ${request.says}.`;
+  const own = whyOwn(request, human, standing?.alsoKnownAs);
+  if (own !== null)
+    return refuse(
+      "own-request",
+      `${cannot}: ${own}.`,
+      choice === "deny" ? `To take it back: \`/ops cancel ${request.id}\`` : needed,
+    );
+  if (standing?.active !== true)
+    return refuse("not-a-member", `${cannot}: only full members of this workspace can vote.`, needed);
+  if (requirement === null)
+    return refuse("request-over", `${request.id} needs no approvals.`, `To stop it: \`/ops cancel ${request.id}\``);
+  const rights = rightsOn(request, human, standing);
+  if (choice === "deny" && mayStop(requirement, rights.all)) return null;
+  if (!canFill(requirement.need, rights.all))
+    return refuse("not-eligible", `${cannot}: ${groupsWords(rights.all)}, and it needs others.`, needed);
+  const ways = waysToCast(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
+  const refusals = ways.map((way) => {
+    const asked = { request, requirement: way.asked, now };
+    const comer = { standing, rights: rightsOn({ ...request, requirement: way.asked }, human, standing) };
+    return notSureEnough(asked, comer) ?? notTheirTurn(asked, { ...comer, way, standings }) ?? notNow(asked);
+  });
+  return refusals.includes(null) ? null : (refusals[0] ?? null);
+}
+
+function groupsWords(groups: readonly GroupName[]): string {
+  if (groups.length === 0) return "you are in no group of the policy";
+  return `your ${groups.length === 1 ? "group is" : "groups are"} ${groups.join(", ")}`;
+}
+
+interface Asked {
+  readonly request: Request;
+  readonly requirement: Requirement;
+  readonly now: number;
+}
+
+/** What is known only by Slack does not suffice for the top tiers, and what the sign-in said too long ago for none. */
+function notSureEnough(
+  { request, requirement, now }: Asked,
+  { standing, rights }: { readonly standing: Standing; readonly rights: Rights },
+): Refusal | null {
+  const notYet = `You can't approve ${request.id} yet`;
+  const hint = "Sign in, then open the card again: `/ops login`";
+  if (!isKnownEnough(requirement, standing.assurance))
+    return refuse("not-linked", `${notYet}: you are not signed in with your company account.`, hint);
+  if (canFill(requirement.need, approvingGroups(rights))) return null;
+  const among = (groups: readonly GroupName[] = []) =>
+    groups.filter((group) => canFill(requirement.need, [group])).join(" and ");
+  const [weak, lapsed] = [among(standing.weakGroups), among(standing.lapsedGroups)];
+  if (lapsed !== "")
+    return refuse(
+      "groups-too-old",
+      `${notYet}: your membership in ${lapsed} expired. You signed in ${agoWords(now - (standing.heardAt ?? 0))} ago.`,
+      hint,
+    );
+  if (weak === "")
+    return refuse(
+      "not-linked",
+      `${notYet}: the person whom you stand in for is not signed in.`,
+      "Ask them to type `/ops login`, or ask another approver.",
+    );
+  return refuse(
+    "not-linked",
+    `${notYet}: only Slack's user groups say that you are in ${weak}, and this needs your company account.`,
+    hint,
+  );
+}
+
+interface Comer {
+  readonly rights: Rights;
+  readonly way: Way;
+  readonly standings: Facts["standings"];
+}
+
+function notTheirTurn({ request, requirement }: Asked, { rights, way, standings }: Comer): Refusal | null {
+  const approvers = approversOf(request, standings);
+  const open = openPart(request.requirement?.need ?? requirement.need, approvers);
+  if (canFill(way.only(open), approvingGroups(rights))) return null;
+  return refuse(
+    "earlier-stage-first",
+    `You can't approve ${request.id} yet: it first needs ${missingWords(solve(open, approvers).missing)}.`,
+    "The card's thread tells you when it is your turn. You can deny it now.",
+  );
+}
+
+function notNow({ request, requirement: { hours = [] }, now }: Asked): Refusal | null {
+  if (isOpenAt(hours, now)) return null;
+  return refuse(
+    "outside-hours",
+    `You can't approve ${request.id} now. Approvals count ${hoursWords(hours)}; next from ${openingWords(hours, now)}.`,
+    "Open the card again then. You can deny it at any time.",
+  );
+}
+
+/** What an approval takes besides the group, for cards and forms; empty when it takes nothing more. */
+export function demandWords(requirement: Requirement): readonly string[] {
+  const ways = waysToCast(requirement);
+  const words = ways.flatMap(({ asked }) => castWords(asked, ways.length === 1 ? "Each approval" : whose(asked)));
+  return [...new Set([...words, ...hoursWordsOf(ways)])];
+}
+
+/** "An approval for security" */
+function whose({ need }: Requirement): string {
+  const groups = groupsOf(need);
+  return groups.length === 0 ? "An approval" : `An approval for ${groups.join(" or ")}`;
+}
+
+function castWords(asked: Requirement, each: string): readonly string[] {
+  const { stepUp } = asked;
+  const least = leastAssurance(asked);
+  const words: string[] = [];
+  if (stepUp !== undefined) words.push(`${each} needs a fresh sign-in, at most ${agoWords(stepUp.maxAgeMs)} old.`);
+  else if (least === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
+  else if (least === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
+  if (least === "linked" || least === "linked-step-up") words.push("Slack's user groups do not count for it.");
+  return words;
+}
+
+function hoursWordsOf(ways: readonly Way[]): readonly string[] {
+  return ways.flatMap(({ asked: { hours = [] } }) =>
+    hours.length === 0 ? [] : [`Approvals count ${hoursWords(hours)}.`],
+  );
+}
+
+/** "14 h", "5 min", "30 s" */
+export function agoWords(ms: number): string {
+  if (ms >= 2 * 86_400_000) return `${Math.floor(ms / 86_400_000)} days`;
+  if (ms >= 3_600_000) return `${Math.floor(ms / 3_600_000)} h`;
+  return ms >= 60_000 ? `${Math.floor(ms / 60_000)} min` : `${Math.max(0, Math.floor(ms / 1_000))} s`;
+}

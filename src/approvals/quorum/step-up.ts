@@ -1,0 +1,86 @@
+// The fresh sign-in of an approval is asked of those whose vote is needed by a rule that asks for one.
+import type { HumanId } from "../../core/ids.ts";
+import type { Requirement, StepUp } from "../../core/policy/policy.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request, StepUpProof, Vote } from "../../core/records/request.ts";
+import { shows, wasKnownEnough } from "./assured.ts";
+import { type Way, waysToCast } from "./casting.ts";
+import type { Standing } from "../lifecycle/events.ts";
+import { agoWords } from "./may-vote.ts";
+import { canFill, canHelp, openPart } from "./quorum.ts";
+import { oneId, placesOn, rightsOn } from "./rights.ts";
+import { stricterCasting } from "../policy/stricter-casting.ts";
+import { approversOf } from "./who-counts.ts";
+
+type Standings = ReadonlyMap<HumanId, Standing>;
+type Cast = Pick<Vote, "human" | "assurance" | "stepUp" | "at">;
+
+/** What is asked last of an approval. A denial takes no sign-in. */
+export function freshEnough(request: Request, vote: Cast & Pick<Vote, "choice">, standings: Standings): Refusal | null {
+  if (vote.choice === "deny") return null;
+  const { lacking: ways, counts } = waysOf(request, vote, standings);
+  // Another sign-in of this person would show no more: where their vote counts without that rule, it is taken for the others.
+  const [lacking] = counts && ways.every(({ asked }) => isFreshFor(asked, vote)) ? [] : ways;
+  if (lacking === undefined) return null;
+  const why = vote.stepUp === undefined ? "has none" : proofWords(lacking.asked, vote.stepUp, vote.at);
+  return refuse(
+    "step-up-required",
+    `Each approval of ${request.id} needs its own fresh sign-in, and yours ${why}.`,
+    "Approve it again on its card, and sign in when you are asked to.",
+  );
+}
+
+/**
+ * What the sign-in of this voter must show; null where no rule says it. All that their rules ask for is asked at once, of rules
+ * that exclude each other the first; a sign-in that shows only what some of them ask for suffices for those.
+ */
+export function stepUpFor(request: Request, vote: Cast, standings: Standings): StepUp | null {
+  const { lacking, counts } = waysOf(request, vote, standings);
+  const asked = lacking.flatMap((way) => way.asked.stepUp ?? []);
+  const all = asked.reduce<StepUp | null>((before, stepUp) => {
+    const both = before === null ? stepUp : stricterCasting({ stepUp: before }, { stepUp }).stepUp;
+    return both === undefined || (before !== null && both.impossible === true) ? before : both;
+  }, null);
+  if (all === null) return null;
+  const otherwise = counts ? [{ maxAgeMs: all.maxAgeMs, acr: [], amr: [] }] : asked.length > 1 ? asked : [];
+  return otherwise.length === 0 ? all : { ...all, otherwise };
+}
+
+interface Ways {
+  /** The ways to cast it in which the vote does not count for want of a sign-in, and is needed. */
+  readonly lacking: readonly Way[];
+  /** Whether it is needed in one in which it does count. */
+  readonly counts: boolean;
+}
+
+function waysOf(request: Request, vote: Cast, standings: Standings): Ways {
+  const { requirement } = request;
+  const standing = standings.get(vote.human);
+  if (requirement === null || standing === undefined) return { lacking: [], counts: false };
+  const { all } = rightsOn(request, vote.human, standing);
+  const ways = waysToCast(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const lacking = ways.filter(({ asked }) => !wasKnownEnough(asked, vote));
+  if (lacking.length === ways.length) return { lacking, counts: false };
+  const self = oneId(vote.human, standing.alsoKnownAs);
+  const others = approversOf(request, standings).filter(({ human }) => human !== self);
+  const open = openPart(requirement.need, others);
+  const helps = (way: Way): boolean =>
+    canHelp(open, others, placesOn({ ...request, requirement }, { human: vote.human, standing, ways: [way] }));
+  return { lacking: lacking.filter(helps), counts: ways.some((way) => !lacking.includes(way) && helps(way)) };
+}
+
+/** Whether the sign-in is of the moment that is asked for, whatever else it lacks. */
+function isFreshFor({ stepUp }: Requirement, { stepUp: proof, at }: Cast): boolean {
+  return stepUp !== undefined && shows({ maxAgeMs: stepUp.maxAgeMs, acr: [], amr: [] }, proof, at);
+}
+
+function proofWords({ stepUp }: Requirement, proof: StepUpProof, at: number): string {
+  if (stepUp === undefined) return "is not linked to your company account";
+  if (stepUp.impossible === true) return "can't be enough: its rules ask for sign-ins that exclude each other";
+  const ageMs = at - proof.at;
+  if (ageMs > stepUp.maxAgeMs) return `is ${agoWords(ageMs)} old (at most ${agoWords(stepUp.maxAgeMs)})`;
+  if (ageMs < 0) return "is from the future: the clocks of the bot and the sign-in differ";
+  if (stepUp.acr.length > 0 && (proof.acr === null || !stepUp.acr.includes(proof.acr)))
+    return `has acr ${proof.acr ?? "none"} instead of ${stepUp.acr.join(" or ")}`;
+  return `has amr ${proof.amr.join(", ") || "none"} instead of ${stepUp.amr.join(" and ")}`;
+}

@@ -1,0 +1,70 @@
+// The risk facts of planned changes, as the final objects show them after the dry run.
+import { changeView } from "../../changes/view.ts";
+import type { PlannedAccess } from "../../core/records/access.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { objectChanges, type PlannedChange, type PreviewedChange } from "../../core/records/plan.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { accessRisks } from "./access.ts";
+import { availabilityRisks } from "./availability.ts";
+import { cataloguedRisks } from "./catalogued.ts";
+import { controlRisks } from "./control.ts";
+import { customPodRisks } from "./custom-pods.ts";
+import { embeddedIn } from "./embedded.ts";
+import { exposureRisks } from "./exposure.ts";
+import { nameOf } from "./fact.ts";
+import { podRisks } from "./pods.ts";
+import { rbacRisks } from "./rbac.ts";
+import { secretRisks } from "./secrets.ts";
+import { withSparkRisks } from "./spark-pods.ts";
+
+const families = [podRisks, rbacRisks, controlRisks, availabilityRisks, exposureRisks, secretRisks];
+const ranks = { high: 0, medium: 1, low: 2 } as const;
+
+/** More objects than people read one by one. */
+const manyObjects = 10;
+
+/** Pure; each fact once, high ones first, in the order of the changes. */
+export function riskFactsOf(changes: readonly PlannedChange[], access?: PlannedAccess): readonly RiskFact[] {
+  const facts = changes.flatMap(factsOf);
+  return distinct([...facts, ...accessRisks(access), ...large(changes)]).sort(
+    (a, b) => ranks[a.level] - ranks[b.level],
+  );
+}
+
+function factsOf(change: PlannedChange): readonly RiskFact[] {
+  if (change.kind === "release") return riskFactsOf([...change.objects, ...change.hooks]);
+  return [...changeView(change).risks(), ...objectChanges([change]).flatMap(objectRisks)];
+}
+
+/** What the catalogue says is left out where the object itself has told the same. */
+function objectRisks(change: PreviewedChange): readonly RiskFact[] {
+  const told = families.flatMap((family) => family(change));
+  const byKind = cataloguedRisks(change).filter((fact) => !told.some(({ kind }) => kind === fact.kind));
+  const own = withSparkRisks([...told, ...byKind, ...customPodRisks(change)], change);
+  return [...own, ...embeddedRisks(change).filter((fact) => !own.some(({ kind }) => kind === fact.kind))];
+}
+
+/** Of objects that the change brings within a custom resource. */
+function embeddedRisks(change: PreviewedChange): readonly RiskFact[] {
+  return embeddedIn(change).flatMap((inner) =>
+    [...families, cataloguedRisks].flatMap((family) =>
+      family(inner).map((fact): RiskFact => {
+        const says = `Within ${nameOf(change)}: ${fact.says}`;
+        return { ...fact, says, object: fullName(change.object), catalogued: true };
+      }),
+    ),
+  );
+}
+
+function large(changes: readonly PlannedChange[]): readonly RiskFact[] {
+  if (changes.length <= manyObjects) return [];
+  return [{ kind: "large-change", level: "medium", says: `${changes.length} objects change at once.`, object: "" }];
+}
+
+function distinct(facts: readonly RiskFact[]): RiskFact[] {
+  const seen = new Set<string>();
+  return facts.filter((fact) => {
+    const key = `${fact.kind} ${fact.object} ${fact.says} ${fact.isKnown}`;
+    return !seen.has(key) && seen.add(key) !== undefined;
+  });
+}

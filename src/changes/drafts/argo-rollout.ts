@@ -1,0 +1,72 @@
+// What the plans of all verbs on Rollouts share: their rights, their goal, and the reasons not to go on.
+
+import type { AccessRule, Asking } from "../../core/verbs/action.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
+import { exactName, typedName } from "../../core/kube/kube.ts";
+import { type Goal, type Invocation, objectChanges } from "../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { rolloutRevision, rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+import { argoRollout, type RolloutExpected } from "../../kubernetes/judges/argo-rollout.ts";
+import { meaningFor } from "../../kubernetes/normalise.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import type { Rollout } from "../../kubernetes/live/rollouts.ts";
+
+export const patchRollouts: AccessRule = { group: "argoproj.io", resource: "rollouts", verbs: ["patch"] };
+
+/** Argo's own roles let nobody who only views get the subresource. Recovery patches the object. */
+export const patchRolloutStatus: readonly AccessRule[] = [
+  patchRollouts,
+  { group: "argoproj.io", resource: "rollouts", subresource: "status", verbs: ["get", "patch"] },
+];
+
+export function goalOf({ ref }: Live, expected: RolloutExpected): Goal {
+  return { kind: "status", object: ref, judge: argoRollout.name, expected };
+}
+
+/** An older verb on the same object, with the target written as rules on `args` see it. */
+export function olderVerb(verb: "resume" | "rollback", { ref }: Live, args: Invocation["args"] = {}): Invocation {
+  const target = exactName(ref);
+  return { verb, args: { target, ...args } };
+}
+
+export const seeState = ({ ref }: Live): string => `Its state: \`/ops rollouts ${typedName(ref)}\``;
+
+export function movedOn(live: Live): Refusal {
+  const says = `${typedName(live.ref)} has changed since you looked. ${standingWords(rolloutState(live.object))}`;
+  return refuse("plan-drifted", says, seeState(live));
+}
+
+/** A new digest is not enough: a request that needs no approval would be planned again, and act on the next step. */
+export function whyNotAsApproved(live: Live, { approved = [] }: Asking, changed = live): Refusal | null {
+  const [change] = objectChanges(approved);
+  if (change === undefined) return null;
+  const release = (object: Json) =>
+    canonicalJson([
+      textAt(object, "metadata", "annotations", rolloutRevision),
+      mapAt(object, "status"),
+      ...["template", "workloadRef", "strategy"].map((field) => mapAt(object, "spec", field)),
+    ]);
+  const isSame =
+    change.object.uid === changed.ref.uid && release(change.before) === release(meaningFor(change, changed.object));
+  return isSame ? null : movedOn(live);
+}
+
+export function whyPaused({ object, ref }: Live): Refusal | null {
+  if (!rolloutState(object).isPausedByHand) return null;
+  return refuse("paused", `Somebody paused ${typedName(ref)}.`, `First type \`/ops resume ${typedName(ref)}\``);
+}
+
+/** A status that is out of date describes another step or template than the one that would go ahead. */
+export function whyUnseen(live: Rollout): Refusal | null {
+  const { object, workload } = live;
+  const isTemplateSeen =
+    workload === null ||
+    textAt(object, "status", "workloadObservedGeneration") === String(at(workload.object, "metadata", "generation"));
+  if (isTemplateSeen && rolloutState(object).isSeen) return null;
+  return refuse(
+    "busy",
+    `The Argo Rollouts controller has not reacted to the last change of ${typedName(live.ref)}.`,
+    `If this lasts, check that the controller runs. ${seeState(live)}`,
+  );
+}

@@ -1,0 +1,64 @@
+// The exact calls of changes to one object.
+import type { JsonObject } from "../../core/json/json.ts";
+import { fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import type { Draft, ObjectChange } from "../../core/records/plan.ts";
+import { meaningFor, meaningOf } from "../../kubernetes/normalise.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+
+export const strategicMerge = "application/strategic-merge-patch+json";
+export const mergePatch = "application/merge-patch+json";
+export const jsonPatch = "application/json-patch+json";
+export const applyPatch = "application/apply-patch+yaml";
+
+/** How long a rollout is watched before its result counts as not confirmed: kubectl's progress deadline twice over. */
+export const rolloutWithinMs = 20 * 60_000;
+
+/** A strategic merge patch of the live object, guarded by the uid and resourceVersion that were read. */
+export function patchOf(live: Live, body: JsonObject): ObjectChange {
+  return {
+    kind: "object",
+    object: live.ref,
+    operation: "update",
+    call: {
+      method: "PATCH",
+      path: pathOf(live.ref),
+      query: { fieldManager, fieldValidation: "Strict" },
+      contentType: strategicMerge,
+      body,
+      guard: "body-metadata",
+    },
+    before: meaningOf(live.object),
+  };
+}
+
+/** A merge patch, which custom kinds take too. It is sent only while these fields of the status stay as they are now. */
+export function mergePatchWhile(live: Live, body: JsonObject, statusFields: readonly string[]): ObjectChange {
+  const change = patchOf(live, body);
+  const call = { ...change.call, contentType: mergePatch };
+  return { ...change, call, statusFields, before: meaningFor({ statusFields }, live.object) };
+}
+
+/** The same for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
+export function statusPatchOf(live: Live, status: JsonObject, unchanged: readonly string[] = []): ObjectChange {
+  const change = mergePatchWhile(live, { status }, [...new Set([...Object.keys(status), ...unchanged])]);
+  return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };
+}
+
+/** For a call that only sets the object going: a change of these fields after the request needs a new approval. */
+export const boundTo = (change: ObjectChange, ...fields: readonly string[]): ObjectChange => ({
+  ...change,
+  bound: { fields },
+});
+
+export type DraftParts = Pick<Draft, "title" | "changes" | "goals" | "undo"> & Partial<Draft>;
+
+/** A draft with what most verbs leave empty. */
+export function draft(parts: DraftParts): Draft {
+  return { risks: [], observations: [], notes: [], verifyWithinMs: rolloutWithinMs, followUp: null, ...parts };
+}
+
+/** What a person calls the object in a sentence: `checkout in shop on production`. */
+export function spoken(object: ObjectRef): string {
+  const place = object.namespace === null ? "" : ` in ${object.namespace}`;
+  return `${object.name}${place} on ${object.cluster}`;
+}

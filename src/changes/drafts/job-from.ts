@@ -1,0 +1,32 @@
+// A CronJob's job, as kubectl create job --from makes it (kubectl pkg/cmd/create/create_job.go).
+import type { Asking } from "../../core/verbs/action.ts";
+import { listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Draft } from "../../core/records/plan.ts";
+import { draft, spoken } from "./change.ts";
+import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+
+export function jobDraft(cronJob: Origin, asking: Asking): Draft {
+  const { ref, object } = cronJob;
+  const template = mapAt(object, "spec", "jobTemplate");
+  const labels = mapAt(template, "metadata", "labels");
+  const metadata = {
+    ...(Object.keys(labels).length === 0 ? {} : { labels }),
+    annotations: { ...mapAt(template, "metadata", "annotations"), "cronjob.kubernetes.io/instantiate": "manual" },
+    ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name: ref.name, uid: ref.uid, controller: true }],
+  };
+  const change = creationFrom(cronJob, { metadata, spec: mapAt(template, "spec") }, asking);
+  const deadline = numberAt(template, 0, "spec", "activeDeadlineSeconds");
+  const running = listAt(object, "status", "active").map((one) => textAt(one, "name"));
+  return draft({
+    title: `Run CronJob ${spoken(ref)} once, as Job ${change.object.name}`,
+    changes: [change],
+    goals: [{ kind: "complete", object: change.object }],
+    undo: { kind: "none", because: `not possible. To stop the job: \`/ops delete ${fullName(change.object)}\`` },
+    notes:
+      running.length === 0
+        ? []
+        : [`It runs beside ${running.join(", ")}: the concurrency policy does not hold for jobs that are run by hand.`],
+    verifyWithinMs: deadline > 0 ? (deadline + 60) * 1_000 : runsWithinMs,
+  });
+}

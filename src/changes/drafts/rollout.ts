@@ -1,0 +1,40 @@
+// How a change of a pod template is read back: by its rollout where Kubernetes rolls it out by itself.
+import { at, numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
+import type { Draft } from "../../core/records/plan.ts";
+
+/** The goals, and what the approvers must know when the change alone does not replace all pods. */
+export function rolloutOf(object: KubeObject, ref: ObjectRef): Pick<Draft, "goals" | "notes"> {
+  const why = heldBack(object);
+  if (why === null) return { goals: [{ kind: "rollout", object: ref }], notes: stuckNotes(object) };
+  return {
+    goals: [{ kind: "present", object: ref }],
+    notes: [`${why} The change is saved, but nobody watches its effect.`],
+  };
+}
+
+/** Why the workload's controller replaces no pod for now, or null. */
+export function heldBack(object: KubeObject): string | null {
+  if (at(object, "spec", "paused") === true) return "The rollout is paused: pods change after it is resumed.";
+  if (textAt(object, "spec", "updateStrategy", "type") === "OnDelete")
+    return "The update strategy is OnDelete: a pod changes only when it is deleted.";
+  const partition = numberAt(object, 0, "spec", "updateStrategy", "rollingUpdate", "partition");
+  const isWhole = partition > 0 && partition >= numberAt(object, 1, "spec", "replicas");
+  return isWhole ? `The update strategy has partition ${partition}, so no pod changes.` : null;
+}
+
+/**
+ * A set that makes its pods in order waits for a broken one to become ready before it replaces it, also where the change would mend
+ * it (kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback").
+ */
+function stuckNotes(object: KubeObject): readonly string[] {
+  const isOrdered =
+    textAt(object, "kind") === "StatefulSet" && textAt(object, "spec", "podManagementPolicy") !== "Parallel";
+  // Of the pods that there are: those that are still to be made are not broken.
+  const missing = numberAt(object, 0, "status", "replicas") - numberAt(object, 0, "status", "readyReplicas");
+  if (!isOrdered || missing <= 0) return [];
+  const pods = missing === 1 ? "A pod is" : `${missing} pods are`;
+  return [
+    `${pods} not ready. A StatefulSet replaces a broken pod only after you delete it. This card will show a button for that.`,
+  ];
+}

@@ -1,0 +1,82 @@
+// How long a grant may be, and when it may begin.
+import type { Credential, RoleConfig } from "../../core/records/access.ts";
+import { leastGrantMs, leastTokenMs } from "../../core/records/access.ts";
+import { readMoment } from "../../core/time/moment.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+
+interface Length {
+  readonly credential: Credential;
+  readonly lengthMs: number;
+  /** The same command for another length. */
+  readonly commandFor: (lengthMs: number) => string;
+}
+
+/** null when the role may be held for so long, by that credential. */
+export function wrongLength(role: RoleConfig, { credential, lengthMs, commandFor }: Length): Refusal | null {
+  const text = durationText(lengthMs);
+  if (lengthMs > role.maxForMs)
+    return refuse(
+      "too-long",
+      `${text} is too long: ${role.name} is limited to ${durationText(role.maxForMs)}.`,
+      `Type ${commandFor(role.maxForMs)}`,
+    );
+  if (credential === "token" && lengthMs < leastTokenMs)
+    return refuse(
+      "too-short",
+      `${text} is too short: the API server makes no token for less than ${durationText(leastTokenMs)}.`,
+      `Type ${commandFor(leastTokenMs)}. You can end the access early.`,
+    );
+  if (lengthMs >= leastGrantMs) return null;
+  return refuse(
+    "too-short",
+    `${text} is too short: access lasts at least ${durationText(leastGrantMs)}.`,
+    `Type ${commandFor(leastGrantMs)}. You can end the access early.`,
+  );
+}
+
+export function credentialFor(role: RoleConfig, asked: string | undefined): Credential | Refusal {
+  if (role.bound.kind === "membership" && asked === undefined) return "membership";
+  const [usual = "binding"] = role.credentials;
+  if (asked === undefined) return usual;
+  const found = role.credentials.find((one) => one === asked);
+  if (found !== undefined) return found;
+  return mendedBy(
+    role.credentials.map((as) => ({ as })),
+    refuse(
+      "bad-argument",
+      `${role.name} does not support --as ${asked}.`,
+      `Use --as ${role.credentials.join(" or ")}, or leave --as out.`,
+    ),
+  );
+}
+
+/** A start further ahead than this is a plan for a calendar, not an approval. */
+const furthestMs = 14 * 86_400_000;
+
+/** null: at once. */
+export function startOf(
+  text: string | undefined,
+  here: { readonly now: number; readonly zone: string },
+): number | null | Refusal {
+  if (text === undefined) return null;
+  const moment = readMoment(text, here);
+  if (isRefusal(moment)) return moment;
+  if (moment <= here.now)
+    return refuse(
+      "bad-argument",
+      `“${text}” is in the past (${utc(moment)}).`,
+      "Give a later time, or leave --from out to start at once.",
+    );
+  if (moment - here.now <= furthestMs) return moment;
+  return refuse(
+    "bad-argument",
+    `“${text}” is ${utc(moment)}, more than 14 days ahead.`,
+    "Give an earlier time, or send the request later.",
+  );
+}
+
+/** `2026-12-23 17:00 UTC`, whatever was typed: titles are read in every zone. */
+export function utc(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}

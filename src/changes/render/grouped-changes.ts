@@ -1,0 +1,34 @@
+// Many objects of one plan, grouped by what is done to which kind: the attached diff has each of them.
+import { signOf } from "../words.ts";
+import { isEviction, kindTitle } from "../../core/kube/kube.ts";
+import type { Part } from "../../core/messages/message.ts";
+import type { PreviewedChange } from "../../core/records/plan.ts";
+
+/** So many objects are still told one by one. */
+export const toldOneByOne = 20;
+
+const namesShown = 5;
+
+/** What is deleted comes first, then what changes. */
+export function groupedParts(objects: readonly PreviewedChange[]): readonly Part[] {
+  const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
+    const alike = Map.groupBy(
+      objects.filter((change) => change.operation === operation),
+      (change) => `${signOf(change)} ${kindTitle(change.object.kind)}`,
+    );
+    return [...alike].map(([done, all]) => `${done.replace(/^. \w+/, `$& ${all.length}`)}: ${names(all)}`);
+  });
+  const says = `${objects.length} objects. The attached diff has them all: read it before you approve.`;
+  return [
+    { kind: "code", text: lines.join("\n") },
+    { kind: "text", icon: "warn", text: [says] },
+  ];
+}
+
+function names(all: readonly PreviewedChange[]): string {
+  // Who approves a drain decides about its pods.
+  const most = all.some(({ call }) => isEviction(call)) ? toldOneByOne : namesShown;
+  const rest = all.length - most;
+  const shown = all.slice(0, most).map(({ object }) => object.name);
+  return rest > 0 ? `${shown.join(", ")} and ${rest} more` : shown.join(", ");
+}

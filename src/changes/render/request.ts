@@ -1,0 +1,356 @@
+// A request as people see it: what, where, why, the risk facts first, the changes, and what is still needed.
+
+import { changeView, type Told } from "../view.ts";
+import { moreInDiff } from "../words.ts";
+import type { Credential } from "../../core/records/access.ts";
+import { agentWords } from "../../core/records/agent.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { shortDigest } from "../../core/json/digest.ts";
+import {
+  type Attachment,
+  bold,
+  code,
+  type Icon,
+  type Part,
+  person,
+  type Span,
+  type Text,
+  time,
+} from "../../core/messages/message.ts";
+import type { PersonRef } from "../../core/person.ts";
+import { objectChanges, type Plan, type PlannedChange, procedureIn } from "../../core/records/plan.ts";
+import { isOnlyAnswered } from "../../core/ports/effects.ts";
+import { isOver, type Request, type StepRecord, standingVotes, type Ticket, type Vote } from "../../core/records/request.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { visible } from "../../core/text/visible.ts";
+import { groupedParts, toldOneByOne } from "./grouped-changes.ts";
+
+/** So many changed fields stand in the card; more are in the attached diff, and the card says so. */
+const fieldsShown = 12;
+
+export function planParts(plan: Plan): readonly Part[] {
+  const known = plan.risks.filter((risk) => risk.isKnown === true);
+  const parts: Part[] = [
+    ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true)),
+    ...accessParts(plan),
+    ...changeParts(plan.changes),
+    ...highlightParts(plan),
+    ...(known.length === 0 ? [] : [{ kind: "text", text: ["Risks that were there before and stay:"] } as const]),
+    ...riskParts(known),
+  ];
+  for (const note of plan.notes) parts.push({ kind: "small", text: commands(note) });
+
+  parts.push({ kind: "small", text: [...undoText(plan), " · digest ", code(shortDigest(plan.digest))] });
+  return parts;
+}
+
+export function highlightParts({ highlights = [] }: Plan): readonly Part[] {
+  return highlights.length === 0 ? [] : [{ kind: "text", text: [highlights.join("\n")] }];
+}
+
+export function undoText({ undo }: Pick<Plan, "undo">): Text {
+  return ["Undo: ", ...commands(undo.kind === "command" ? undo.says : undo.because)];
+}
+
+const levelIcons = { high: "high", medium: "medium", low: "low" } as const satisfies Record<RiskFact["level"], Icon>;
+
+const namesShown = 20;
+
+/** Who could approve now, by name; what there is no room for is counted. */
+export function eligibleParts(eligible: readonly { readonly userId: string }[]): readonly Part[] {
+  if (eligible.length === 0) return [];
+  const more = eligible.length > namesShown ? [`and ${eligible.length - namesShown} more`] : [];
+  const names = eligible.slice(0, namesShown).flatMap((one) => [person(one.userId), " "]);
+  return [{ kind: "text", text: ["Can approve now: ", ...names, ...more] }];
+}
+
+/** Every fact, the worst first; none is ever left out. Many of one kind are told together. */
+export function riskParts(risks: readonly RiskFact[]): readonly Part[] {
+  const groups = Map.groupBy(risks, (risk) => `${risk.level} ${risk.kind}`);
+  return [...groups.values()].flatMap((group): Part[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const more =
+      group.length > 3
+        ? ` And ${group.length - 3} more of this kind: ${group
+            .slice(3, 30)
+            .map((risk) => risk.object)
+            .join(", ")}${group.length > 30 ? " …" : ""}.`
+        : "";
+    const says = group
+      .slice(0, 3)
+      .map((risk) => visible(risk.says))
+      .join(" ");
+    return [{ kind: "text", icon: levelIcons[first.level], text: [bold(first.kind), ...commands(` ${says}${more}`)] }];
+  });
+}
+
+/** So many resources stand in the card; the attached diff has them all. */
+const gainsShown = 25;
+
+const byText = {
+  binding: "with their own kubeconfig",
+  token: "with a kubeconfig that the bot makes",
+  membership: "as a member",
+} as const satisfies Record<Credential, string>;
+
+/** Who gains what over what they may do today: before the objects, since that is what is countersigned. */
+export function accessParts({ access }: Plan): readonly Part[] {
+  if (access === undefined) return [];
+  const { beneficiary, gains, kind, where, credential } = access;
+  const verb = kind === "grant" ? "gets these new rights" : "keeps these rights";
+  const hidden = gains.length - gainsShown;
+  const more = hidden > 0 ? `\n… and ${hidden} more resources, which the attached diff names` : "";
+  const parts: Part[] = [
+    {
+      kind: "text",
+      icon: "info",
+      text: [person(beneficiary.userId), ` ${verb} in ${where}, ${byText[credential]}:`],
+    },
+    {
+      kind: "code",
+      text:
+        gains
+          .slice(0, gainsShown)
+          .map((line) => visible(line))
+          .join("\n") + more,
+    },
+  ];
+  if (hidden > 0)
+    parts.push({ kind: "text", icon: "warn", text: [`${hidden} more resources are in the attached diff: read it.`] });
+  return parts;
+}
+
+/** What many objects change is told by kind; then the lines of all others together, and what has parts of its own. */
+function changeParts(changes: readonly PlannedChange[]): readonly Part[] {
+  const objects = objectChanges(changes);
+  const isMany = objects.length > toldOneByOne;
+  const told = changes.filter((change) => !isMany || change.kind !== "object").map((one) => changeView(one).card());
+  return [
+    ...(isMany ? groupedParts(objects) : []),
+    ...linesParts(told.filter((one) => one.kind === "lines")),
+    ...told.flatMap((one) => (one.kind === "parts" ? one.parts : [])),
+  ];
+}
+
+export function linesParts(told: readonly Extract<Told, { readonly kind: "lines" }>[]): readonly Part[] {
+  const lines: string[] = [];
+  let hidden = 0;
+  for (const one of told) {
+    lines.push(one.title);
+    for (const line of one.lines) {
+      if (lines.length >= fieldsShown + told.length) hidden += 1;
+      else lines.push(`  ${line}`);
+    }
+  }
+  if (lines.length === 0) return [];
+  const shown = lines.slice(0, 40);
+  hidden += lines.length - shown.length;
+  const parts: Part[] = [{ kind: "code", text: shown.join("\n") }];
+  if (hidden > 0) parts.push(moreInDiff(hidden));
+  return parts;
+}
+
+/** The whole diff as a file, always: what the card shows is a part of it. Empty when no object changes. */
+export function diffAttachment(plan: Plan, name: string): readonly Attachment[] {
+  const texts = plan.changes.map((change) => changeView(change).diff());
+  if (plan.access !== undefined)
+    texts.unshift(
+      `# gained in ${plan.access.where}\n${plan.access.gains.map((line) => `# ${visible(line)}\n`).join("")}`,
+    );
+  const text = texts.join("\n");
+  return text.trim() === ""
+    ? []
+    : [{ name: `${name}.diff`, title: `Whole diff of ${name}, digest ${shortDigest(plan.digest)}`, text }];
+}
+
+/** "@ana", or "@ana's agent (Claude Code)". */
+export function askerText(asker: PersonRef): Text {
+  return asker.agent === undefined ? [person(asker.userId)] : [person(asker.userId), agentWords(asker)];
+}
+
+export function requestFields(request: Request): Part {
+  const { agent } = request.requester;
+  const why: Text = request.reason === null ? ["no reason given"] : [`“${visible(request.reason)}”`];
+  return {
+    kind: "fields",
+    fields: [
+      { label: "Requested by", value: askerText(request.requester) },
+      { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: why },
+      ...(agent === undefined ? [] : [{ label: "The agent's client", value: [code(visible(agent.client))] }]),
+      ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
+      ...ticketField(request),
+      ...(request.authors.length === 0
+        ? []
+        : [
+            {
+              label: request.plan.triggeredBy === undefined ? "Written by" : "Triggered by",
+              value: request.authors.map((author) => person(author.userId)),
+            },
+          ]),
+      ...(request.version > 1
+        ? [{ label: "Version", value: [`${request.version}: the plan changed since it was requested`] }]
+        : []),
+    ],
+  };
+}
+
+function ticketField({ tickets = [] }: Request): readonly { readonly label: string; readonly value: Text }[] {
+  if (tickets.length === 0) return [];
+  const value = tickets.flatMap((ticket, index): Text => [...(index === 0 ? [] : [" "]), ticketSpan(ticket)]);
+  return [{ label: tickets.length === 1 ? "Ticket" : "Tickets", value }];
+}
+
+export function ticketSpan({ id, url }: Ticket): Span {
+  const text = visible(id);
+  return url === null ? code(text) : { kind: "link", url, text };
+}
+
+/** Who runs it without its approvals, and why: before every vote, since it stands in for those that are missing. */
+function glassParts({ brokenGlass: glass }: Request): readonly Part[] {
+  if (glass === undefined) return [];
+  const so =
+    glass.voidedAt === null
+      ? ` used break-glass, without ${glass.skipped}`
+      : " used break-glass, which no longer counts";
+  return [{ kind: "text", icon: "high", text: [person(glass.by.userId), so, `: “${visible(glass.reason)}”`] }];
+}
+
+export function voteParts(request: Request): readonly Part[] {
+  return [...glassParts(request), ...standingVotes(request).map(votePart)];
+}
+
+function votePart(vote: Vote): Part {
+  const reason = vote.reason === null ? "" : `: “${visible(vote.reason)}”`;
+  const freshly = vote.stepUp === undefined ? "" : " with a fresh sign-in";
+  return {
+    kind: "text",
+    icon: vote.choice === "approve" ? "ok" : "stop",
+    text: [person(vote.voter.userId), vote.choice === "approve" ? ` approved${freshly}` : " denied", reason],
+  };
+}
+
+/** "Ben is looking (since 10:02)": by name, so that nobody is notified by it. */
+export function lookingParts({ looking = [] }: Request): readonly Part[] {
+  return looking.map(
+    ({ by, since }): Part => ({
+      kind: "text",
+      icon: "info",
+      text: [bold(visible(by.name)), " is looking (since ", time(since), ")"],
+    }),
+  );
+}
+
+const stateWords = {
+  planned: "is being posted",
+  pending: "waits to be approved",
+  approved: "is approved and starts now",
+  executing: "is running",
+  verifying: "is written and being checked",
+  done: "is done and verified",
+  failed: "failed",
+  unconfirmed: "was written, but its result is not confirmed",
+  unknown: "was interrupted: a person must look",
+  superseded: "was superseded",
+  denied: "was denied",
+  expired: "expired",
+  cancelled: "was cancelled",
+} as const satisfies Record<Request["state"], string>;
+
+/** The state in words; what is approved for later, or held up, does not say that it is about to start. */
+export function stateOf(request: Request): string {
+  const { alreadyDone } = request;
+  if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
+  if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
+  if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
+  if (request.state === "verifying" && procedureIn(request.plan) !== undefined) return stateWords.executing;
+  if (request.state !== "approved") return stateWords[request.state];
+  if (request.onHold === true) return "is approved but on hold";
+  return isPlannedLater(request) ? "is approved" : stateWords.approved;
+}
+
+/** What phones show of a request: "Restart checkout waits to be approved (r-4k7m2qx)". */
+export function noticeOf(request: Request): string {
+  return `${request.plan.title} ${stateOf(request)} (${request.id})`;
+}
+
+/** " It starts at …": what people approve is done then, not at once. */
+export function plannedStartText(request: Request): Text {
+  const { notBefore } = request.plan;
+  if (notBefore === undefined || !isPlannedLater(request)) return [];
+  return [request.state === "approved" ? " It starts at " : " Approved, it starts at ", time(notBefore), "."];
+}
+
+function isPlannedLater({ plan, state, quorumAt }: Request): boolean {
+  if (plan.notBefore === undefined) return false;
+  if (state === "approved") return quorumAt === null || plan.notBefore > quorumAt;
+  return state === "planned" || state === "pending";
+}
+
+export const stateIcons = {
+  planned: "wait",
+  pending: "wait",
+  approved: "wait",
+  executing: "run",
+  verifying: "run",
+  done: "ok",
+  failed: "stop",
+  unconfirmed: "warn",
+  unknown: "warn",
+  superseded: "info",
+  denied: "stop",
+  expired: "stop",
+  cancelled: "stop",
+} as const satisfies Record<Request["state"], Icon>;
+
+export function deadlineText(request: Request): Text {
+  if (isOver(request)) return [];
+  if (request.state === "pending" || request.state === "planned") return ["Open until ", time(request.expiresAt)];
+  if (request.startBy !== null && request.state === "approved") return ["Starts before ", time(request.startBy)];
+  return [];
+}
+
+/**
+ * Begins large and ends with a stop, whoever said it: kubectl's own sentences do neither. What begins with a name, which is no plain
+ * word, keeps its letters.
+ */
+export function sentence(says: string): string {
+  const large = /^[a-z]+[.,]?(?: |$)/.test(says) ? says.charAt(0).toUpperCase() + says.slice(1) : says;
+  return /[.!?…`]$/.test(large) ? large : `${large}.`;
+}
+
+/** The same, with the commands in it as code. */
+export const saidText = (says: string): Text => commands(sentence(says));
+
+/** What was done, object by object, when there is more to tell than the state: what was not reached is told too. */
+export function stepParts(request: Request): readonly Part[] {
+  const steps = request.execution?.steps ?? [];
+  const isBad = request.state === "failed" || request.state === "unknown";
+  if (request.execution === null || (steps.length <= 1 && !isBad)) return [];
+  // Of a canary that went back, "was written" would mislead.
+  if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
+  return request.plan.changes.map((change, index): Part => {
+    const step = steps.find((one) => one.index === index);
+    if (step === undefined) {
+      const name = changeView(change).name;
+      return {
+        kind: "text",
+        icon: "info",
+        text: [code(name), isOver(request) ? " was not touched." : " comes later."],
+      };
+    }
+    const isGood = step.state === "written" || step.state === "found-done";
+    const icon = isGood ? "ok" : step.state === "not-started" ? "info" : "warn";
+    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepWords[step.state]}. ${step.says}`)] };
+  });
+}
+
+const stepWords = {
+  intended: "is being sent",
+  written: "was written",
+  changed: "was written, but the result differs from what was approved",
+  refused: "was refused",
+  unknown: "has an unknown outcome",
+  "not-started": "was not touched",
+  "found-done": "was already done",
+} as const satisfies Record<StepRecord["state"], string>;

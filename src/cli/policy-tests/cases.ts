@@ -1,0 +1,91 @@
+// A file of policy cases → typed cases, or every error with its line.
+
+import { shapeProblems } from "../../config/checked.ts";
+import { within } from "../../config/checks.ts";
+import { compileSchema } from "../../config/compile-schema.ts";
+import { parseConfigText } from "../../config/document.ts";
+import { type ConfigErrors, errorsAt, type Path, type Problem } from "../../config/problem.ts";
+import { suggested, unlessKnown } from "../../config/suggestion.ts";
+import { problemsIn } from "../../config/written.ts";
+import { agentsRule } from "../../core/records/agent.ts";
+import type { PolicyProblem } from "../../core/config/config.ts";
+import type { Policy } from "../../core/policy/policy.ts";
+import type { Expectation, PolicyCase, Supposition } from "../../core/policy/policy-case.ts";
+import { readSetting } from "../../core/config/settings.ts";
+import { type GivenContext, readGiven } from "./given.ts";
+import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
+
+/** What the configuration that is tested has. */
+export interface CasesContext extends GivenContext {
+  readonly policy: Pick<Policy, "rules" | "freezes" | "groups" | "agents">;
+  /** Whether what a case names exists; paths are those within `given`. */
+  readonly check: (given: Supposition) => readonly PolicyProblem[];
+}
+
+export interface CasesFile {
+  /** As the file names it; null when it names none. */
+  readonly policy: string | null;
+  readonly casesUnder: (context: CasesContext) => readonly PolicyCase[] | ConfigErrors;
+}
+
+/** In two steps, since what a case may name stands in the configuration that the file itself names. */
+export function loadCases(text: string | Uint8Array, fileName: string): CasesFile | ConfigErrors {
+  const document = parseConfigText(text);
+  if (document.problems.length > 0) return errorsAt(document.lineOf, fileName, document.problems);
+  const misshapen = shapeProblems(compileSchema(casesSchema), document.value);
+  if (misshapen.length > 0) return errorsAt(document.lineOf, fileName, misshapen);
+  const wrong = problemsIn(cases, document.value);
+  const file = readSetting(cases, document.value);
+  return {
+    policy: file.policy ?? null,
+    casesUnder(context) {
+      const read = file.cases.map((each, index) => readCase(each, ["cases", index], context));
+      const problems = [...wrong, ...read.flatMap((one) => one.problems)];
+      if (problems.length > 0) return errorsAt(document.lineOf, fileName, problems);
+      return read.map((one) => one.made);
+    },
+  };
+}
+
+interface ReadCase {
+  /** As far as it can be read. */
+  readonly made: PolicyCase;
+  readonly problems: readonly Problem[];
+}
+
+function readCase({ name, given, expect }: Case, path: Path, context: CasesContext): ReadCase {
+  const read = readGiven(given, [...path, "given"], context);
+  const strange = context.check(read.given).map((one) => suggested(one, [...path, "given"]));
+  const expected = within([...path, "expect"], expectProblems(expect, context));
+  return {
+    made: { name, given: read.given, expect: expectationOf(expect) },
+    problems: [...read.problems, ...strange, ...expected],
+  };
+}
+
+function expectProblems(expect: Expected, { policy }: CasesContext): readonly Problem[] {
+  if (typeof expect === "string") return [];
+  const names = [...policy.rules, ...policy.freezes].map((rule) => rule.name);
+  const groups = policy.groups.map((group) => String(group.name));
+  const among = (what: string, key: "rules" | "veto", known: readonly string[]) =>
+    (expect.approvals?.[key] ?? []).flatMap((word, index) => unlessKnown(["approvals", key, index], what, word, known));
+  const denying = [...names, "breakglass", ...denialCodes];
+  const { deny } = expect;
+  return [
+    ...among("rule", "rules", policy.agents === undefined ? names : [...names, agentsRule]),
+    ...among("group", "veto", groups),
+    ...(deny === undefined ? [] : unlessKnown(["deny"], "rule", deny, denying)),
+  ];
+}
+
+const denialCodes = [
+  ...["no-rule", "not-linked", "groups-too-old", "over-limit", "frozen", "denied-by-policy", "cannot-wait"],
+  "gate-closed",
+  "breakglass-forbidden",
+];
+
+function expectationOf(expect: Expected): Expectation {
+  if (typeof expect === "string") return expect === "deny" ? { kind: "deny", by: null } : { kind: expect };
+  if (expect.deny !== undefined) return { kind: "deny", by: expect.deny };
+  return expect.approvals === undefined ? { kind: "allow" } : { kind: "approvals", ...expect.approvals };
+}

@@ -1,0 +1,139 @@
+// What a case supposes: raw words → a supposition, or what is wrong with them.
+
+import { exactlyOne } from "../../config/checks.ts";
+import type { Path, Problem } from "../../config/problem.ts";
+import { unknown } from "../../config/suggestion.ts";
+import type { Place } from "../../core/policy/policy.ts";
+import type { SupposedIncident, SupposedPerson, Supposition } from "../../core/policy/policy-case.ts";
+import { type PlaceContext, readPlace } from "./place.ts";
+import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
+
+/** A command as people type it, taken apart. */
+export interface ReadCommand {
+  readonly verb: string;
+  readonly args: Readonly<Record<string, string>>;
+  readonly reason: string | null;
+  readonly dryRun: boolean;
+}
+
+export interface GivenContext extends PlaceContext {
+  readonly verbs: readonly string[];
+  readonly readCommand: (text: string) => ReadCommand | { readonly says: string };
+  /** The parameters of a verb that are places, such as a grant's `on`. */
+  readonly targetsOf: (verb: string) => readonly string[];
+}
+
+/** Within the hours of most people, in no holiday of anybody. */
+const standardNow = Date.parse("2026-11-18T12:00:00Z");
+
+export interface ReadGiven {
+  /** As far as it can be read. */
+  readonly given: Supposition;
+  readonly problems: readonly Problem[];
+}
+
+export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
+  const read = saidIn(given, path, context);
+  const said = "says" in read ? nothingSaid : read;
+  const people = (["who", "beneficiary"] as const).flatMap((one) => personProblems(given[one], [...path, one]));
+  const places = placesIn(given, said, { path, context });
+  const { beneficiary, waiting } = given;
+  const incident = incidentIn(given, { path: [...path, "incident"], context });
+  return {
+    given: {
+      verb: said.verb,
+      args: said.args,
+      who: personOf(given.who ?? {}),
+      ...(given.agent === undefined ? {} : { agent: given.agent }),
+      ...(beneficiary === undefined ? {} : { beneficiary: personOf(beneficiary) }),
+      places: places.flatMap((place) => ("says" in place ? [] : [place])),
+      ...(incident === null || "says" in incident ? {} : { incident }),
+      ...(given.ci === undefined ? {} : { ci: given.ci }),
+      ...(given.quality === undefined ? {} : { gates: given.quality }),
+      risks: given.risks,
+      ...(given.newRisks === undefined ? {} : { newRisks: given.newRisks }),
+      dryRun: given.dryRun ?? said.dryRun,
+      now: given.at ?? standardNow,
+      reason: given.reason ?? said.reason,
+      ...(waiting === undefined ? {} : { waiting }),
+    },
+    problems: [
+      ...("says" in read ? [read] : []),
+      ...people,
+      ...(incident !== null && "says" in incident ? [incident] : []),
+      ...places.flatMap((place) => ("says" in place ? [place] : [])),
+    ],
+  };
+}
+
+const nothingSaid: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false };
+
+function saidIn(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
+  const { command, verb, args } = given;
+  const [wrong] = exactlyOne("A question", ["verb", "command"])({ ...(command && { command }), ...(verb && { verb }) });
+  if (wrong !== undefined) return { ...wrong, path };
+  if (command !== undefined) {
+    const read = readCommand(command);
+    return "says" in read
+      ? { path: [...path, "command"], says: read.says, came: command }
+      : { ...read, args: { ...read.args, ...args } };
+  }
+  // As can-i takes it: set-image.
+  const found = verbs.find((one) => one === verb || one.replaceAll(" ", "-") === verb);
+  if (found === undefined) return unknown([...path, "verb"], "verb", verb ?? "", verbs);
+  return { verb: found, args, reason: null, dryRun: false };
+}
+
+interface Here {
+  readonly path: Path;
+  readonly context: GivenContext;
+}
+
+/** Those that are listed; else those that the command names in full. */
+function placesIn(given: Given, said: ReadCommand, { path, context }: Here): readonly (Place | Problem)[] {
+  if (given.places !== undefined)
+    return given.places.flatMap((place, index) =>
+      placesOf(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
+    );
+  const named = context.targetsOf(said.verb).flatMap((name) => (said.args[name] === undefined ? [] : [name]));
+  return named.flatMap((name) => {
+    const at = given.command === undefined ? [...path, "args", name] : [...path, "command"];
+    return placesOf({ on: said.args[name] ?? "" }, { path: at, context });
+  });
+}
+
+function placesOf(written: Exclude<GivenPlace, string>, { path, context }: Here): readonly (Place | Problem)[] {
+  const { on, labels = {}, count = 1, ...change } = written;
+  const read = readPlace(on, context);
+  if ("says" in read) return [{ path, says: read.says, came: on }];
+  const place: Place = { ...read, labels, ...change };
+  if (count === 1) return [place];
+  return Array.from({ length: count }, (_, index) => ({ ...place, name: `${place.name}-${index + 1}` }));
+}
+
+function incidentIn({ incident }: Given, { path, context }: Here): SupposedIncident | Problem | null {
+  if (incident === undefined) return null;
+  const { on: typed, setBy, ...rest } = incident;
+  const [on] = typed === undefined ? [] : placesOf({ on: typed }, { path: [...path, "on"], context });
+  if (on !== undefined && "says" in on) return on;
+  return (
+    personProblems(setBy, [...path, "setBy"])[0] ?? {
+      ...rest,
+      ...(on && { on }),
+      ...(setBy && { setBy: personOf(setBy) }),
+    }
+  );
+}
+
+function personProblems(person: GivenPerson | undefined, path: Path): readonly Problem[] {
+  const { signedIn, assurance = "" } = person ?? {};
+  const isLinked = assurance.startsWith("linked");
+  if (signedIn === undefined || assurance === "" || signedIn === isLinked) return [];
+  const says = `A person with the assurance ${assurance} has ${isLinked ? "" : "not "}signed in. Remove signedIn or assurance.`;
+  return [{ path: [...path, "signedIn"], says, came: String(signedIn) }];
+}
+
+function personOf({ signedIn, assurance, ...person }: GivenPerson): SupposedPerson {
+  const known = assurance ?? (signedIn === false ? "directory" : undefined);
+  return { ...person, ...(known !== undefined && { assurance: known }) };
+}

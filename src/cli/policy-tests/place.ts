@@ -1,0 +1,38 @@
+// A place as one text, in cases and on the command line: cluster:namespace/kind/name.
+
+import { suggestion } from "../../config/suggestion.ts";
+import type { Place } from "../../core/policy/policy.ts";
+
+export interface PlaceContext {
+  readonly clusters: readonly { readonly name: string; readonly environment: string; readonly isDefault?: boolean }[];
+}
+
+/**
+ * `production:payments/deployment.apps/api`; `production:/namespace/shop` is in no namespace; `production:shop/` is all of shop. As in
+ * Slack, the default cluster may be left out: `shop/`.
+ */
+export function readPlace(text: string, context: PlaceContext): Place | { readonly says: string } {
+  const colon = text.indexOf(":");
+  const [cluster, path] = colon === -1 ? withoutCluster(text, context) : [text.slice(0, colon), text.slice(colon + 1)];
+  const known = context.clusters.find((one) => one.name === cluster);
+  if (known === undefined) {
+    const names = context.clusters.map((one) => one.name);
+    return { says: `“${text}” names no cluster that is configured; ${suggestion(cluster, names)}` };
+  }
+  const [namespace = "", kind = "", name = "", ...more] = path.split("/");
+  if (more.length > 0 || (kind === "" && name !== "") || (kind !== "" && name === ""))
+    return { says: `“${text}” is no place; write cluster:namespace/kind/name, cluster:namespace/ or cluster:.` };
+  return {
+    cluster,
+    environment: known.environment,
+    namespace: namespace === "" ? null : namespace,
+    kind,
+    name,
+    labels: {},
+  };
+}
+
+function withoutCluster(text: string, { clusters }: PlaceContext): readonly [string, string] {
+  const usual = clusters.find((one) => one.isDefault === true);
+  return usual === undefined || clusters.some((one) => one.name === text) ? [text, ""] : [usual.name, text];
+}

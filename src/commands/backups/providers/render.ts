@@ -1,0 +1,113 @@
+// The answer of `backups`: lines that a phone can wrap, the worst first.
+import { fullName, typedName } from "../../../core/kube/kube.ts";
+import {
+  type Button,
+  bold,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  type Text,
+} from "../../../core/messages/message.ts";
+import { age } from "../../../kubernetes/age.ts";
+import { annotationOf, defaultRpo, rpoAnnotation, type Standing, type State, standingOf, states } from "./standing.ts";
+import { type Attempt, backupLabel, type Found, type System } from "./system.ts";
+
+const verifyAnnotation = "countersign.dev/verify";
+/** Whoever may annotate must not put a flag, a parameter or a path into somebody else's command. */
+const plainName = /^[a-z0-9][a-z0-9-]{0,62}$/;
+const mostGaps = 10;
+
+const icons: Readonly<Record<State, Icon>> = {
+  overdue: "stop",
+  failing: "stop",
+  unknown: "warn",
+  paused: "warn",
+  "within RPO": "ok",
+};
+
+export function render({ systems, gaps }: Found, now: number): Message {
+  const standings = systems
+    .map((system) => standingOf(system, now))
+    .sort((a, b) => states.indexOf(a.state) - states.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0));
+  const summary = summaryOf(standings, gaps);
+  const isWell = gaps.length === 0 && standings[0]?.state === "within RPO";
+  const parts: Part[] = [{ kind: "heading", icon: isWell ? "ok" : "warn", text: summary }];
+  for (const gap of gaps.slice(0, mostGaps)) parts.push({ kind: "small", text: [`Not read: ${gap}`] });
+  const toSee = "To see them, name a namespace: `/ops backups NAMESPACE`";
+  if (gaps.length > mostGaps)
+    parts.push({ kind: "small", text: [`and ${gaps.length - mostGaps} more that were not read. ${toSee}`] });
+  if (standings.length > 0) parts.push({ kind: "list", rows: standings.map((one) => rowOf(one, now)), toSee });
+  else if (gaps.length === 0)
+    parts.push({
+      kind: "text",
+      text: [
+        "A CronJob or Job is listed once it has the label ",
+        code(`${backupLabel}: SYSTEM`),
+        ". Velero Schedules and CloudNativePG Clusters need none.",
+      ],
+    });
+  return message(summary, parts);
+}
+
+function summaryOf(standings: readonly Standing[], gaps: readonly string[]): string {
+  if (standings.length === 0) return gaps.length === 0 ? "No backups found" : "Backups: unknown";
+  const counts = [...Map.groupBy(standings, ({ state }) => state)].map(([state, some]) => `${some.length} ${state}`);
+  return `Backups${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
+}
+
+function rowOf(standing: Standing, now: number): readonly Piece[] {
+  const { system, state } = standing;
+  const lines = [[ageLine(standing, now)], ...remarksOf(standing, now), [code(fullName(system.sources[0].ref))]];
+  const buttons = buttonsOf(system);
+  return [
+    {
+      kind: "text",
+      icon: icons[state],
+      text: [bold(system.name), `: ${state}`, ...lines.flatMap((line) => ["\n", ...line])],
+    },
+    ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
+  ];
+}
+
+export function ageLine({ system, good, rpoMs, isAhead }: Standing, now: number): string {
+  const last =
+    good === undefined
+      ? "No good backup found."
+      : `Last good backup ${isAhead ? "is dated in the future" : ago(good, now)}.`;
+  const rpo = annotationOf(system, rpoAnnotation) ?? `${defaultRpo} (default)`;
+  if (rpoMs !== null) return `${last} RPO ${rpo}.`;
+  return `${last} ${rpoAnnotation} is ${quoted(rpo)}, not a duration like 90m, 6h or 7d.`;
+}
+
+function remarksOf({ system, failed, running }: Standing, now: number): readonly Text[] {
+  const lines: Text[] = [];
+  if (failed !== undefined) {
+    const verb = failed.ref.kind.kind === "Job" ? "logs" : "describe";
+    lines.push([`A backup failed ${ago(failed, now)}: `, code(`/ops ${verb} ${typedName(failed.ref)}`)]);
+  }
+  if (running !== undefined) lines.push([`${running.ref.name} from ${ago(running, now)} has not finished.`]);
+  if (system.trouble !== undefined) lines.push([system.trouble]);
+  if (system.isPaused) lines.push(["Its schedule is paused."]);
+  if (!system.isWhole) lines.push(["Not everything about it could be read."]);
+  const runbook = annotationOf(system, verifyAnnotation);
+  if (runbook !== undefined && !plainName.test(runbook))
+    lines.push([`${verifyAnnotation} is ${quoted(runbook)}, not a runbook's name.`]);
+  return lines;
+}
+
+function buttonsOf(system: System): readonly Button[] {
+  const runbook = annotationOf(system, verifyAnnotation) ?? "";
+  const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
+  return [
+    ...(system.start === null ? [] : [button("Back up now", `backup ${typedName(system.start)}`)]),
+    ...(plainName.test(runbook) ? [button("Verify", `run ${runbook}`)] : []),
+  ];
+}
+
+const ago = ({ at }: Attempt, now: number): string => `${age(Math.max(0, now - at))} ago`;
+
+/** Short and on one line, so that an annotation can't pass for a row or a command. */
+const quoted = (text: string): string => `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;

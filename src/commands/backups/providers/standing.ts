@@ -1,0 +1,56 @@
+// How a system's backups stand against its RPO.
+import { at } from "../../../core/json/json.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { Attempt, System } from "./system.ts";
+
+export const rpoAnnotation = "countersign.dev/rpo";
+export const defaultRpo = "24h";
+/** So far a cluster's clock may be ahead of the bot's. */
+const skewMs = 5 * 60_000;
+
+/** The worst first. */
+export const states = ["overdue", "failing", "unknown", "paused", "within RPO"] as const;
+export type State = (typeof states)[number];
+
+export interface Standing {
+  readonly system: System;
+  readonly state: State;
+  readonly good: Attempt | undefined;
+  /** These two only where no good one came after them. */
+  readonly failed: Attempt | undefined;
+  readonly running: Attempt | undefined;
+  /** null: the annotation is unreadable. */
+  readonly rpoMs: number | null;
+  /** The good one is dated in the future. */
+  readonly isAhead: boolean;
+}
+
+export function annotationOf({ sources }: System, name: string): string | undefined {
+  return sources
+    .map(({ object }) => at(object, "metadata", "annotations", name))
+    .find((one) => typeof one === "string");
+}
+
+export function standingOf(system: System, now: number): Standing {
+  const attempts = system.attempts.toSorted((a, b) => b.at - a.at);
+  const good = attempts.find(
+    ({ outcome, expiresAt }) => outcome === "succeeded" && (expiresAt === undefined || expiresAt > now),
+  );
+  const since = (outcome: Attempt["outcome"]) =>
+    attempts.find((one) => one.outcome === outcome && one.at >= (good?.at ?? 0));
+  const rpo = readDuration(annotationOf(system, rpoAnnotation) ?? defaultRpo);
+  const facts = {
+    ...{ system, good, failed: since("failed"), running: since("running") },
+    rpoMs: isRefusal(rpo) ? null : rpo,
+    isAhead: good !== undefined && good.at > now + skewMs,
+  };
+  return { ...facts, state: stateOf(facts, now) };
+}
+
+function stateOf({ system, good, failed, rpoMs, isAhead }: Omit<Standing, "state">, now: number): State {
+  if (system.isWhole && (good === undefined || (rpoMs !== null && now - good.at > rpoMs))) return "overdue";
+  if (failed !== undefined || system.trouble !== undefined) return "failing";
+  if (!system.isWhole || rpoMs === null || isAhead) return "unknown";
+  return system.isPaused ? "paused" : "within RPO";
+}

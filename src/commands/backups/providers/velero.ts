@@ -1,0 +1,47 @@
+// Velero: the backups of each Schedule, and a further one.
+import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import { labelsOf } from "../../../core/kube/kube.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import type { Content } from "../../../kubernetes/live/made-from.ts";
+import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
+import { type Attempt, attemptOf, type Found, keyOf, newestOf, type System, systemLabelOf, timeAt } from "./system.ts";
+
+const scheduleLabel = "velero.io/schedule-name";
+
+/** A Backup with neither a schedule's label nor ours was made once, and has no RPO to meet. */
+export async function veleroSystems(list: Lister): Promise<Found> {
+  const [schedules, backups] = await Promise.all([list("schedules.velero.io"), list("backups.velero.io")]);
+  const kept = backups.items.filter((one) => seriesOf(one) !== "" && phaseOf(one) !== "Deleting");
+  const series = Map.groupBy(kept, (one) => keyOf(one, seriesOf(one)));
+  const systemOf = (source: Live, made: readonly Live[]): System => ({
+    name: systemLabelOf(source) || seriesOf(source) || source.ref.name,
+    sources: [source],
+    start: null,
+    attempts: made.map(veleroAttempt),
+    isWhole: isWholeAt(source, schedules, backups),
+    isPaused: at(source.object, "spec", "paused") === true,
+  });
+  const scheduled = schedules.items.map((one) => ({
+    ...systemOf(one, series.get(keyOf(one)) ?? []),
+    start: one.ref,
+    ...(phaseOf(one) === "FailedValidation" ? { trouble: "Velero rejects the Schedule as invalid." } : {}),
+  }));
+  const keys = new Set(schedules.items.map((one) => keyOf(one)));
+  const others = [...series].filter(([key]) => !keys.has(key)).map(([, made]) => systemOf(newestOf(made), made));
+  return { systems: [...scheduled, ...others], gaps: [...schedules.gaps, ...backups.gaps] };
+}
+
+const seriesOf = (one: Live): string => textAt(one.object, "metadata", "labels", scheduleLabel) || systemLabelOf(one);
+const phaseOf = ({ object }: Live): string => textAt(object, "status", "phase");
+
+function veleroAttempt(backup: Live): Attempt {
+  const expiresAt = timeAt(backup.object, "status", "expiration") ?? Number.POSITIVE_INFINITY;
+  return { ...attemptOf(backup, timeAt(backup.object, "status", "startTimestamp")), expiresAt };
+}
+
+/** Spec and labels as Velero's BackupBuilder.FromSchedule sets them. */
+export function veleroBackup({ ref, object }: Live): Content {
+  const spec = mapAt(object, "spec", "template");
+  const labels = labelsOf(isJsonObject(at(spec, "metadata", "labels")) ? spec : object);
+  return { metadata: { labels: { ...labels, [scheduleLabel]: ref.name } }, spec };
+}

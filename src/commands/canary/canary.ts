@@ -1,0 +1,103 @@
+// `canary`: shifts a route's weights step by step. The plan's change is the first step, and its end holds the rest.
+import { defineChange } from "../../core/verbs/action.ts";
+import { canaryTerms, patienceMs } from "../../core/records/canary.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import {
+  type Backend,
+  backendsIn,
+  percentOf,
+  routeResources,
+  rulesIn,
+  rulesPath,
+  splitAt,
+  splitOf,
+  splitPatch,
+  splitsWith,
+} from "../../kubernetes/routes.ts";
+import { draft, spoken } from "../../changes/drafts/change.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { workloadBehind } from "../../kubernetes/live/behind.ts";
+import { canaryParams } from "./params.ts";
+import { routingChange, whyControlled } from "../traffic/routing/routing-change.ts";
+
+/** The request waits this long for an undo that fails. The bot keeps trying after that too. */
+const undoWithinMs = 10 * 60_000;
+
+export const canary = defineChange({
+  name: "canary",
+  intent: "apply",
+  alsoDecidedAs: ["apply"],
+  usableBy: ["agents", "runbooks", "schedules"],
+  stops: false,
+  schema: 1,
+  // The undo reads the route, also when the requester has lost their own rights.
+  access: routeResources.map((route) => ({ ...route, verbs: ["get", "patch"] })),
+  summary: "Shift traffic step by step while errors stay low",
+  examples: [
+    "canary storefront/gallery v2",
+    "canary storefront/gallery v2 --steps 5,50,100 --every 10m --max-errors 0.5%",
+  ],
+  params: canaryParams,
+  needs: ["clusters", "canaries"],
+  async observe({ clusters, canaries }, { target, backend: typed, instance }, { requestId }) {
+    const live = await readLive(clusters, target);
+    if (isRefusal(live)) return live;
+    const backend = whyControlled(live) ?? (await canaries.whyTaken(target, requestId)) ?? backendMeant(live, typed);
+    if (isRefusal(backend)) return backend;
+    const cluster = clusterOf(clusters, target.cluster);
+    const workload = isRefusal(cluster) ? cluster : await workloadBehind(cluster, target, backend);
+    if (isRefusal(workload)) return workload;
+    const server = canaries.serverFor(target.cluster, instance);
+    return isRefusal(server) ? server : { live, backend, workload, server };
+  },
+  decide({ live, backend: { id: to, percent }, workload: { kind, name, uid }, server }, args) {
+    const { object, ref } = live;
+    const { steps = [10, 25, 50, 100].filter((step) => step > percent), every: everyMs = 300_000 } = args;
+    const [first = 0] = steps;
+    if (first <= percent)
+      return refuse(
+        "already-so",
+        `${to} already gets ${Math.round(percent)}% of the requests, and the first step must be higher.`,
+        seeWeights(live),
+      );
+    const during = splitAt(object, to, first);
+    const afterMs = steps.length * (everyMs + patienceMs) + patienceMs;
+    const limits = { maxErrorPercent: args.maxErrors ?? 1, minRequests: args.minRequests ?? 100 };
+    const planned = { to, workload: { kind: kind.kind, name, uid }, server, steps, everyMs, ...limits };
+    return draft({
+      ...routingChange(live, splitPatch(object, to, during)),
+      title: `Canary: shift ${spoken(ref)} to ${name}`,
+      goals: [{ kind: "canary", object: ref }],
+      undo: { kind: "none", because: "The bot puts the weights back unless every step passes its check." },
+      notes: canaryTerms(planned),
+      end: { afterMs, field: rulesPath(object), before: splitOf(object, to), during, canary: planned },
+      verifyWithinMs: afterMs + undoWithinMs,
+    });
+  },
+});
+
+const seeWeights = ({ ref }: Live): string => `See its backends: \`/ops traffic ${typedName(ref)}\``;
+
+/** With its highest share in any rule. */
+function backendMeant(live: Live, typed: string): (Backend & { readonly percent: number }) | Refusal {
+  const unfit = (says: string) => refuse("bad-argument", `${fullName(live.ref)} ${says}`, seeWeights(live));
+  const rules = rulesIn(live.object)
+    .map((rule) => backendsIn(live.object, rule))
+    .filter((all) => all.length > 1);
+  const named = rules
+    .flatMap((all) => all.map((one) => ({ ...one, percent: percentOf(one, all) })))
+    .filter(({ id, subset }) => typed === id || typed === subset)
+    .toSorted((a, b) => b.percent - a.percent);
+  const [backend] = named;
+  if (backend === undefined)
+    return unfit(`has no rule with “${typed}” and a second backend. Add the new version with weight 0 first.`);
+  if (named.some(({ id }) => id !== backend.id))
+    return unfit(`has several subsets “${typed}”. Name one, such as ${backend.id}.`);
+  const shifted = rules.filter((all) => splitsWith(all, backend.id));
+  if (shifted.some((all) => all.length > 2 || all.every(({ id }) => id === backend.id)))
+    return unfit(`must have exactly one other backend in each rule with ${backend.id}.`);
+  if (shifted.some((all) => all.every(({ weight }) => weight === 0)))
+    return unfit("has a rule whose weights are all 0. A canary would turn it on.");
+  return backend;
+}

@@ -1,0 +1,75 @@
+// Sorts what the checks report into new, known, fine and not checked, and says what to remember. Pure.
+import { hash } from "node:crypto";
+import type { Problem, Verdict } from "../../../core/verbs/check.ts";
+import { type CheckMemory, type Remembered, rememberedForMs } from "../../../core/records/check-memory.ts";
+
+export const mostRemembered = 10_000;
+
+export interface Result {
+  readonly name: string;
+  readonly verdicts: readonly Verdict[];
+}
+
+export interface Finding extends Problem {
+  readonly since: number;
+}
+
+export interface Digest {
+  readonly new: readonly Finding[];
+  readonly known: readonly Finding[];
+  readonly fine: number;
+  readonly unchecked: readonly { readonly name: string; readonly reasons: readonly string[] }[];
+  readonly remembered: CheckMemory["findings"];
+  /** How many findings found no room in the memory. */
+  readonly forgotten: number;
+}
+
+export const shortHash = (text: string, length = 14): string => hash("sha256", text).slice(0, length);
+
+/** A finding is known if it was first reported before `at`. */
+export function digestOf(results: readonly Result[], before: CheckMemory["findings"], at: number): Digest {
+  const each = results.map(({ name, verdicts }) => ({ name, ...compare(verdicts, before[name] ?? [], at) }));
+  const findings = each
+    .flatMap((one) => one.findings)
+    .sort((a, b) => Number(b.isFailing === true) - Number(a.isFailing === true));
+  const remembered: Record<string, readonly Remembered[]> = {};
+  let room = mostRemembered;
+  // The check with the most findings is cut first, and it keeps its oldest.
+  for (const { name, kept } of each.toSorted((a, b) => a.kept.length - b.kept.length)) {
+    remembered[name] = kept.toSorted(([, , a], [, , b]) => a - b).slice(0, Math.max(0, room));
+    room -= kept.length;
+  }
+  return {
+    new: findings.filter(({ since }) => since >= at),
+    known: findings.filter(({ since }) => since < at),
+    fine: each.reduce((sum, { fine }) => sum + fine, 0),
+    unchecked: each.filter(({ reasons }) => reasons.length > 0).map(({ name, reasons }) => ({ name, reasons })),
+    remembered,
+    forgotten: Math.max(0, -room),
+  };
+}
+
+function compare(verdicts: readonly Verdict[], before: readonly Remembered[], at: number) {
+  const unseen = new Map(before.map((one) => [one[0], one]));
+  const reasons = [...new Set(verdicts.flatMap((one) => ("unchecked" in one ? [one.unchecked] : [])))];
+  const things = Map.groupBy(
+    verdicts.filter((one) => "key" in one),
+    ({ key }) => shortHash(key),
+  );
+  const findings: Finding[] = [];
+  const seen: Remembered[] = [];
+  for (const [key, alike] of things) {
+    const [, was = "", first = at] = unseen.get(key) ?? [];
+    unseen.delete(key);
+    const problem = alike.find((one) => one.problem !== null)?.problem;
+    if (!problem) continue;
+    const how = problem.how === undefined ? was : shortHash(problem.how, 6);
+    const since = how === was ? first : at;
+    findings.push({ ...problem, since });
+    seen.push([key, how, since, at]);
+  }
+  // A finding may be missing only because its source could not be read.
+  const carried =
+    reasons.length === 0 ? [] : [...unseen.values()].filter(([, , , seenAt]) => at - seenAt < rememberedForMs);
+  return { findings, reasons, fine: things.size - findings.length, kept: [...seen, ...carried] };
+}

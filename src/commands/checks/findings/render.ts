@@ -1,0 +1,75 @@
+// The digest of checks: the counts, the new findings with their buttons, and what was not checked.
+import type { Mend } from "../../../core/verbs/check.ts";
+import { type Button, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
+import { type Digest, type Finding, mostRemembered } from "./digest.ts";
+
+export type Shown = "new" | "known";
+
+interface View {
+  readonly set: string;
+  /** As it is typed; empty for all clusters. */
+  readonly place: string;
+  readonly id: string;
+  readonly show: Shown;
+  readonly page: number;
+}
+
+const pageSize = 10;
+const mostLetters = 300;
+
+export function render(digest: Digest, view: View): Message {
+  const { set, place, id, show } = view;
+  const summary = summaryOf(digest, view);
+  const all = digest[show];
+  const page = Math.min(view.page, Math.max(1, Math.ceil(all.length / pageSize)));
+  const left = all.length - page * pageSize;
+  const again = `${commandOf(set, place)} --digest ${id} --show`;
+  const more: Mend[] = [];
+  if (left > 0) more.push({ label: `${left} more ${show}`, command: `${again} ${show} --page ${page + 1}` });
+  if (show === "new" && digest.known.length > 0)
+    more.push({ label: `Show ${digest.known.length} known`, command: `${again} known` });
+  const isWell = digest.known.length === 0 && digest.unchecked.length === 0;
+  return message(summary, [
+    { kind: "heading", icon: digest.new.length > 0 ? "warn" : isWell ? "ok" : "info", text: summary },
+    ...all.slice((page - 1) * pageSize, page * pageSize).flatMap((one) => rowOf(one, show)),
+    ...notesOf(digest, view),
+    ...(more.length === 0 ? [] : [{ kind: "buttons", buttons: more.map(buttonOf) } as const]),
+  ]);
+}
+
+function summaryOf(digest: Digest, { set, place }: View): string {
+  const title = `${set.charAt(0).toUpperCase()}${set.slice(1)} check, ${place.replace(/[:/]$/, "") || "all clusters"}`;
+  const counts = `${digest.new.length} new, ${digest.known.length} known, ${digest.fine} fine`;
+  return `${title}: ${counts}${digest.unchecked.length > 0 ? " (incomplete)" : ""}`;
+}
+
+function rowOf({ says, isFailing, since, mend, byHand }: Finding, show: Shown): readonly Piece[] {
+  const text = show === "new" ? [oneLine(says)] : [oneLine(says), "\nKnown since ", time(since)];
+  return [
+    { kind: "text", icon: isFailing ? "stop" : "warn", text: byHand ? [...text, `\n${oneLine(byHand.says)}`] : text },
+    ...(byHand?.paste === undefined ? [] : [{ kind: "code", text: byHand.paste } as const]),
+    { kind: "buttons", buttons: [buttonOf(mend)] },
+  ];
+}
+
+function notesOf({ unchecked, forgotten }: Digest, { set, place }: View): readonly Piece[] {
+  const notes = unchecked.flatMap(({ name, reasons }): Piece[] => {
+    const shown = reasons.slice(0, name === set ? 20 : 1);
+    const toSee = name === set ? ["Name a namespace to see them."] : [code(`/ops ${commandOf(name, place)}`)];
+    const more = shown.length === reasons.length ? [] : [` And ${reasons.length - shown.length} more. `, ...toSee];
+    return shown.map((reason) => ({
+      kind: "small",
+      text: [`Not checked (${name}): ${oneLine(reason)}`, ...(reason === shown.at(-1) ? more : [])],
+    }));
+  });
+  const full = `A digest remembers ${mostRemembered} findings, so ${forgotten} will be new again. Check one namespace at a time.`;
+  return forgotten === 0 ? notes : [...notes, { kind: "small", text: [full] }];
+}
+
+const commandOf = (set: string, place: string): string => `checks ${set} ${place}`.trim();
+
+const buttonOf = ({ label, command }: Mend): Button => ({ action: "run-command", label, value: command });
+
+/** So that other people's text can't pass for a row or a command. */
+const oneLine = (text: string): string =>
+  `${text.slice(0, mostLetters).replace(/[\s`]+/g, " ")}${text.length > mostLetters ? "…" : ""}`;

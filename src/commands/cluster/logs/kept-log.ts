@@ -1,0 +1,90 @@
+// What a log system has kept of pods whose log the cluster no longer has.
+
+import { viewOf } from "../../../core/config/cluster-scope.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { waitingFor } from "../../../core/async/waiting.ts";
+import { leftOut } from "../../../core/messages/without-rows.ts";
+import { podsOf } from "../../../kubernetes/pod-names.ts";
+import { clustersOf, logServerFor, whyNoLogs } from "./log-server.ts";
+import { lastly } from "./search-logs.ts";
+
+export interface KeptLog {
+  /** The one that wrote last. */
+  readonly pod: string;
+  /** How many more have lines there. */
+  readonly others: number;
+  /** As its container wrote it, the newest line last. */
+  readonly text: string;
+  readonly more: boolean;
+  /** For people. */
+  readonly server: string;
+  readonly warnings: readonly string[];
+}
+
+export interface Wanted {
+  readonly object: ObjectRef;
+  readonly since: number | undefined;
+  readonly most: number;
+  readonly person: Person;
+  readonly requestedAt: number;
+}
+
+const usualMs = 86_400_000;
+
+/** null where none is configured for this cluster alone, the person may not read it, or it has nothing. */
+export async function keptLog(
+  { clusters, systems, policy }: Pick<Ports, "clusters" | "systems" | "policy">,
+  { object, since = usualMs, most, person, requestedAt }: Wanted,
+): Promise<KeptLog | null> {
+  const { cluster, namespace } = object;
+  const server = logServerFor(systems, { cluster });
+  if (namespace === null || isRefusal(server)) return null;
+  const view = viewOf(server.clusterScope, cluster);
+  if (clustersOf(view, clusters).some((one) => one !== cluster)) return null;
+  if (await isClosed(policy, server.system, { object, person })) return null;
+  if ((await whyNoLogs(clusters, view, { person, namespace })) !== null) return null;
+  const sought = {
+    text: "",
+    level: null,
+    namespace,
+    cluster: view.matcher,
+    pods: podsOf(object),
+    ...lastly(since, requestedAt),
+  };
+  const found = await waitingFor(server.title, server.logs.lines(sought, most));
+  if (isRefusal(found)) return null;
+  const { found: lines, warnings } = found;
+  const [newest] = lines;
+  if (newest === undefined) return null;
+  const own = lines.filter(({ pod }) => pod === newest.pod);
+  return {
+    warnings,
+    ...{ pod: newest.pod, others: new Set(lines.map(({ pod }) => pod)).size - 1, server: server.title },
+    ...{
+      text: own
+        .toReversed()
+        .map(({ text }) => text)
+        .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)
+        .join("\n"),
+      more: lines.length >= most,
+    },
+  };
+}
+
+/** The policy let `logs` read the cluster: it was not asked about the log system, which a rule may deny by name. */
+async function isClosed(
+  policy: Ports["policy"],
+  keptIn: string,
+  { object, person }: Pick<Wanted, "object" | "person">,
+): Promise<boolean> {
+  const asked = await policy.suppose(
+    { verb: "logs", target: { kind: "object", object }, args: {}, gains: null },
+    person,
+  );
+  if (isRefusal(asked)) return true;
+  const decision = await policy.decide({ ...asked, places: asked.places.map((place) => ({ ...place, keptIn })) });
+  return isRefusal(decision) || (decision.kind === "deny" && decision.code !== "no-rule");
+}

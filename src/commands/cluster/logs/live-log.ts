@@ -1,0 +1,121 @@
+// The log that the cluster has of a container: of a pod, or of a workload's pod that has most trouble.
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
+import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
+
+/** How many lines are read where nobody says. */
+export const usualTail = 200;
+/** What one answer reads at most; the rest is named, never cut in silence. */
+const limitBytes = 1_000_000;
+
+export interface LiveLog {
+  readonly pod: string;
+  readonly others: number;
+  readonly log: LogText;
+}
+
+interface Args {
+  readonly target: ObjectRef;
+  readonly since: number | undefined;
+  readonly grep: string | undefined;
+  readonly previous: boolean;
+  readonly container: string | undefined;
+  readonly tail: number | undefined;
+}
+
+export async function liveLog(clusters: Clusters, args: Args): Promise<LiveLog | Refusal> {
+  const cluster = clusterOf(clusters, args.target.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const pods = await podsOf(cluster, args.target, clusters);
+  if (isRefusal(pods)) return pods;
+  const [pod] = pods.toSorted(args.previous ? byRestarts : byTrouble);
+  if (pod === undefined)
+    return refuse(
+      "no-logs",
+      `${fullName(args.target)} has no pods, so no log.`,
+      `Its events: \`/ops events ${fullName(args.target)}\``,
+    );
+  const container = args.container ?? defaultContainer(pod);
+  const names = containerNames(pod);
+  if (!names.includes(container))
+    return refuse(
+      "bad-argument",
+      `${textAt(pod, "metadata", "name")} has no container “${container}”.`,
+      `Its containers: ${names.join(", ")}`,
+    );
+  if (args.previous && restartsOf(pod, container) === 0) {
+    return refuse(
+      "no-logs",
+      `Container ${container} of ${textAt(pod, "metadata", "name")} has not restarted, so it has no earlier log.`,
+      `Its current log: \`/ops logs ${fullName(args.target)}\``,
+    );
+  }
+  const log = await cluster.logs({
+    namespace: textAt(pod, "metadata", "namespace"),
+    pod: textAt(pod, "metadata", "name"),
+    container,
+    previous: args.previous,
+    tailLines: args.grep === undefined ? (args.tail ?? usualTail) : 5000,
+    limitBytes,
+    ...(args.since === undefined ? {} : { sinceSeconds: Math.max(1, Math.ceil(args.since / 1000)) }),
+  });
+  return isRefusal(log) ? log : { pod: textAt(pod, "metadata", "name"), others: pods.length - 1, log };
+}
+
+async function podsOf(
+  cluster: Cluster,
+  object: ObjectRef,
+  clusters: Parameters<typeof readLive>[0],
+): Promise<readonly KubeObject[] | Refusal> {
+  const live = await readLive(clusters, object);
+  if (isRefusal(live)) return live;
+  if (object.kind.kind === "Pod") return [live.object];
+  const kind = await cluster.kindOf("pods");
+  if (isRefusal(kind)) return kind;
+  const list = await cluster.list({
+    kind,
+    namespace: object.namespace,
+    labelSelector: selectorText(at(live.object, "spec", "selector")),
+    limit: 500,
+  });
+  return isRefusal(list) ? list : list.items;
+}
+
+function containerNames(pod: KubeObject): readonly string[] {
+  return ["containers", "initContainers", "ephemeralContainers"].flatMap((list) =>
+    listAt(pod, "spec", list).map((one) => textAt(one, "name")),
+  );
+}
+
+/** kubectl: annotation kubectl.kubernetes.io/default-container, else the first. */
+function defaultContainer(pod: KubeObject): string {
+  const annotated = textAt(pod, "metadata", "annotations", "kubectl.kubernetes.io/default-container");
+  return annotated !== "" ? annotated : (containerNames(pod)[0] ?? "");
+}
+
+function byTrouble(a: KubeObject, b: KubeObject): number {
+  return (
+    trouble(b) - trouble(a) ||
+    textAt(b, "metadata", "creationTimestamp").localeCompare(textAt(a, "metadata", "creationTimestamp"))
+  );
+}
+
+function byRestarts(a: KubeObject, b: KubeObject): number {
+  return restartsOf(b) - restartsOf(a);
+}
+
+function trouble(pod: KubeObject): number {
+  const unready = listAt(pod, "status", "containerStatuses").some((one) => at(one, "ready") !== true);
+  return (unready ? 1_000_000 : 0) + restartsOf(pod);
+}
+
+/** Of one container, or of all of the pod's. */
+function restartsOf(pod: KubeObject, container?: string): number {
+  return ["containerStatuses", "initContainerStatuses"]
+    .flatMap((list) => listAt(pod, "status", list))
+    .filter((one) => container === undefined || textAt(one, "name") === container)
+    .reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);
+}

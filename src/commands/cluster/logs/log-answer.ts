@@ -1,0 +1,94 @@
+// What a search in logs found: how many and since when, what most lines say, and the newest ones.
+import { course } from "../../../core/messages/course.ts";
+import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+import { type LogLine, type LogPattern, logLevels, type Sought } from "../../../core/ports/log-search.ts";
+import { burstIn } from "./log-plot.ts";
+import { riseIn } from "./log-rise.ts";
+import { plainLine } from "./log-text.ts";
+
+export interface FoundLogs {
+  /** The newest first. */
+  readonly lines: readonly LogLine[];
+  /** One count for each minute; null: it did not count them. */
+  readonly perMinute: readonly number[] | null;
+  readonly patterns: readonly LogPattern[];
+  /** Of how many lines the patterns are, where not of all. */
+  readonly patternsOf: number | null;
+  readonly warnings: readonly string[];
+  readonly sought: Sought;
+  /** For people: "production:shop/checkout". */
+  readonly where: string;
+  readonly server: string;
+  /** IANA zone of the reader. */
+  readonly zone: string;
+}
+
+const minuteMs = 60_000;
+const dayMs = 24 * 60 * minuteMs;
+
+export function logMessage(found: FoundLogs): Message {
+  const { lines, perMinute, sought, where, server } = found;
+  const over = `over the last ${durationText(Math.floor((sought.untilMs - sought.fromMs) / minuteMs) * minuteMs)}`;
+  const level = sought.level === null ? "" : ` of level ${sought.level} or worse`;
+  const what: Text = [level, ...(sought.text === "" ? [] : [" with ", code(sought.text)]), " in ", code(where)];
+  const warned = found.warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));
+  if (lines.length === 0)
+    return message(`No lines found in ${where}`, [
+      { kind: "text", icon: "info", text: [`${server} has no lines`, ...what, ` ${over}.`] },
+      ...warned,
+      { kind: "small", text: [`Look further back with --since, or ${otherWords(sought)}.`] },
+    ]);
+  const total = perMinute?.reduce((sum, count) => sum + count, 0) ?? 0;
+  const count = total < lines.length ? `At least ${lines.length}` : total.toLocaleString("en");
+  const counted = `${count} ${count === "1" ? "line" : "lines"}`;
+  const parts: Part[] = [
+    { kind: "text", text: [bold(counted), ...what, ` ${over}, ${server}`] },
+    ...warned,
+    ...(perMinute === null ? [] : courseOf(perMinute, sought.fromMs)),
+    ...patternParts(found),
+    ...newest(found, total),
+  ];
+  return message(`${counted} found in ${where}`, parts, burstIn(found));
+}
+
+/** Who types “error” means the level more often than the word. */
+function otherWords({ text, level }: Sought): string {
+  const meant = level === null ? logLevels.find((one) => one === text.toLowerCase().replace(/s$/, "")) : undefined;
+  if (meant !== undefined) return `search by level with --level ${meant}`;
+  return text === "" ? "leave --level out" : "give fewer words, as they stand in the line";
+}
+
+function courseOf(minutes: readonly number[], fromMs: number): readonly Part[] {
+  const [rise, most] = [riseIn(minutes), Math.max(...minutes)];
+  const bars = code(course(minutes, { low: 0, high: most }));
+  if (rise === null) return [{ kind: "small", text: [bars, ` at most ${most} a minute`] }];
+  const from = `, from ${rise.before} to at most ${rise.most} a minute `;
+  return [{ kind: "text", icon: "high", text: ["They rose at ", time(fromMs + rise.minute * minuteMs), from, bars] }];
+}
+
+function patternParts({ patterns, patternsOf }: FoundLogs): readonly Part[] {
+  if (patterns.length === 0) return [];
+  const width = Math.max(...patterns.map(({ count }) => String(count).length));
+  const rows = patterns.map(({ count, text }) => `${String(count).padStart(width)}  ${plainLine(text)}`);
+  const of = patternsOf === null ? "" : `, of the newest ${patternsOf.toLocaleString("en")} lines`;
+  return [
+    { kind: "small", text: [`Most frequent${of}`] },
+    { kind: "code", text: rows.join("\n") },
+  ];
+}
+
+function newest({ lines, sought }: FoundLogs, total: number): readonly Part[] {
+  const isLong = sought.untilMs - sought.fromMs >= dayMs;
+  const at = (ms: number): string =>
+    new Date(ms)
+      .toISOString()
+      .slice(isLong ? 5 : 11, 19)
+      .replace("T", " ");
+  const rows = lines.map(({ atMs, pod, text }) => `${at(atMs)} ${pod}  ${plainLine(text)}`);
+  const more = total > lines.length ? " To see others, add words, --level or a shorter --since." : "";
+  return [
+    { kind: "small", text: [`Newest first, times in UTC.${more}`] },
+    { kind: "code", text: rows.join("\n") },
+  ];
+}

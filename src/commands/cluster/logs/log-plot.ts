@@ -1,0 +1,28 @@
+// A burst of lines, as a plot beside the answer.
+import type { Attachment } from "../../../core/messages/message.ts";
+import type { FoundLogs } from "./log-answer.ts";
+import { riseIn } from "./log-rise.ts";
+
+const minuteMs = 60_000;
+
+/** Nothing where the lines came as they always do: a straight line says no more than its number. */
+export function burstIn({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {
+  const rise = perMinute === null ? null : riseIn(perMinute);
+  if (perMinute === null || rise === null) return [];
+  const { fromMs, untilMs, text, level } = sought;
+  const title = `Lines a minute${level === null ? "" : ` of level ${level}`}${text === "" ? "" : ` with “${text}”`}, ${where}`;
+  // The last minute is not over: with fewer lines so far, it would look like the end of the burst.
+  const isShort = fromMs + perMinute.length * minuteMs > untilMs && (perMinute.at(-1) ?? 0) < (perMinute.at(-2) ?? 0);
+  const counts = isShort ? perMinute.slice(0, -1) : perMinute;
+  const points = counts.map((count, minute) => [fromMs + minute * minuteMs, count] as const);
+  const moments = [{ atMs: fromMs + rise.minute * minuteMs, says: "they rise" }];
+  return [
+    {
+      ...{ name: "lines.png", title, text: `The plot of ${where} can't be drawn. The answer has its figures.` },
+      picture: {
+        ...{ title, unit: "", fromMs, untilMs, zone, moments, bounds: [] },
+        series: [{ name: where, points }],
+      },
+    },
+  ];
+}

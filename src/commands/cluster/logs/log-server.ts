@@ -1,0 +1,45 @@
+// Which server is asked for logs, and whether this person may read them: the cluster decides, as for `kubectl logs`.
+import type { Person } from "../../../core/person.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { LogServer, SystemInstance, Systems } from "../../../core/ports/systems.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { type AskedServer, serverFor } from "./server-for.ts";
+
+/** The named one, else the one of the cluster, else the only one. */
+export function logServerFor(systems: Pick<Systems, "logs">, asked: AskedServer): LogServer | Refusal {
+  return serverFor(systems.logs(), asked, { title: "log system", known: "victorialogs, loki or elasticsearch" });
+}
+
+/** The clusters of which it may have something. */
+export function clustersOf({ clusters }: Pick<SystemInstance, "clusters">, known: Clusters): readonly string[] {
+  return clusters.length > 0 ? clusters : known.all().map(({ name }) => name);
+}
+
+/** null when every cluster whose lines it may have lets the person read the logs there; without a namespace, all logs. */
+export async function whyNoLogs(
+  clusters: Clusters,
+  server: Pick<SystemInstance, "clusters">,
+  { person, namespace }: { readonly person: Person; readonly namespace: string | null },
+): Promise<Refusal | null> {
+  for (const name of clustersOf(server, clusters)) {
+    const cluster = clusterOf(clusters, name);
+    if (isRefusal(cluster)) return cluster;
+    const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace };
+    const may = await cluster.canI({ kind: "person", person, role: null }, access);
+    if (isRefusal(may)) return may;
+    if (may.allowed) continue;
+    return namespace === null
+      ? refuse(
+          "cluster-forbids",
+          `${name} does not let you read the logs of all namespaces.`,
+          "End the command with a namespace or a workload, for example: `/ops search timeout shop`",
+        )
+      : refuse(
+          "cluster-forbids",
+          `${name} does not let you read logs in namespace ${namespace} (get pods/log).`,
+          "Ask the cluster's admin for this permission.",
+        );
+  }
+  return null;
+}

@@ -1,0 +1,40 @@
+// Lines of logs as people read them in a chat: on one line, without colours, and cut where they are very long.
+
+import type { LogPattern } from "../../../core/ports/log-search.ts";
+import { redactedStart } from "../../../core/secrets/redacted-start.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { mapInSlices } from "../../../core/async/turns.ts";
+import { withoutColours } from "../../../core/text/without-colours.ts";
+
+const charsMost = 300;
+
+export function plainLine(text: string): string {
+  const { start, isWhole } = redactedStart(text, charsMost, clean);
+  if (isWhole && start.length <= charsMost) return start;
+  return `${start.slice(0, charsMost).toWellFormed()}… (${(isWhole ? start : text).length} characters)`;
+}
+
+function clean(text: string): string {
+  const line = withoutColours(text).replaceAll(/[\s\p{Cc}]+/gu, " ");
+  return redact(line.trim());
+}
+
+/** What differs between lines that say the same: the first that fits is taken. */
+const varying: readonly (readonly [RegExp, string])[] = [
+  [/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "<UUID>"],
+  [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?/g, "<TIME>"],
+  [/\b\d{1,3}(?:\.\d{1,3}){3}\b/g, "<IP>"],
+  [/\b(?:0x[0-9a-f]+|(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{7,})\b/gi, "<HEX>"],
+  [/\d+(?:\.\d+)?/g, "<N>"],
+];
+
+/** For servers that find no patterns by themselves. */
+export async function patternsIn(texts: readonly string[], most: number): Promise<readonly LogPattern[]> {
+  const counts = new Map<string, number>();
+  for (const text of await mapInSlices(texts, plainLine)) {
+    const pattern = varying.reduce((line, [each, name]) => line.replaceAll(each, name), text);
+    counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
+  }
+  const found = [...counts].map(([text, count]) => ({ text, count }));
+  return found.toSorted((a, b) => b.count - a.count).slice(0, most);
+}

@@ -1,0 +1,67 @@
+// Traces as a short list: what failed stands first, then what took longest.
+import {
+  bold,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  type Span,
+  time,
+} from "../../../core/messages/message.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+import type { FoundTrace, FoundTraces, SoughtTraces } from "../../../core/ports/trace-search.ts";
+
+interface Shown extends FoundTraces {
+  readonly sought: SoughtTraces;
+  /** For people. */
+  readonly server: string;
+}
+
+export function tracesMessage({ failed, failedCount, slow, sought, server, warnings, ...more }: Shown): Message {
+  const { service, operation, namespace } = sought;
+  const over = `in the last ${durationText(sought.untilMs - sought.fromMs)}`;
+  const where = namespace === null ? "" : ` in namespace ${namespace}`;
+  const of: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
+  const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));
+  if (failed.length + slow.length === 0)
+    return message(`${server} has no traces of ${service}${where} ${over}.`, [
+      { kind: "text", icon: "info", text: [`${server} has no traces of `, ...of, ` ${over}.`] },
+      ...warned,
+      { kind: "small", text: [`Look further back with --since, or check ${whatToCheck(sought)}.`] },
+    ]);
+  const count = failedCount === 0 ? "no failed trace" : `${more.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
+  const toSee = "To see others, add --operation NAME or a shorter --since.";
+  return message(`${service}${where}: ${count} ${over}`, [
+    { kind: "text", text: [...of, ": ", bold(count), ` ${over}, ${server}`] },
+    ...warned,
+    { kind: "list", rows: [...failed, ...slow].map(rowOf), others: failedCount - failed.length, toSee },
+    ...(more.hasSlower ? [{ kind: "small", text: [`There may be slower ones. ${toSee}`] } as const] : []),
+  ]);
+}
+
+function whatToCheck({ namespace, operation }: SoughtTraces): string {
+  if (namespace !== null) return "the service's name, and that its traces have the attribute k8s.namespace.name";
+  return operation === null ? "the service's name" : "the operation's name";
+}
+
+function rowOf({ id, span, cause, page }: FoundTrace): readonly Piece[] {
+  const icon: Icon = span.hasFailed ? "stop" : "wait";
+  const link: Span = page === null ? code(id) : { kind: "link", url: page, text: "Open the trace" };
+  const where = cause.service === span.service ? cause.name : `${cause.service}: ${cause.name}`;
+  const why = span.hasFailed
+    ? `${where} failed after ${tookText(cause.tookMs)}`
+    : `${where} took ${tookText(cause.tookMs)}`;
+  return [
+    { kind: "text", icon, text: [bold(tookText(span.tookMs)), ` ${span.name}, `, time(span.startMs)] },
+    { kind: "small", text: [...(cause === span ? [] : [why, " · "]), link] },
+  ];
+}
+
+/** Three digits are enough to compare: `340 ms`, `2.41 s`, `1m5s`. */
+function tookText(ms: number): string {
+  const digits = (value: number): string => String(Number(value.toPrecision(3)));
+  if (ms < 1_000) return `${digits(ms)} ms`;
+  return ms < 60_000 ? `${digits(ms / 1_000)} s` : durationText(ms);
+}

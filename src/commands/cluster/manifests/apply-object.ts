@@ -1,0 +1,165 @@
+// One manifest document against the live object: what would be sent, who owns the fields, whether anything changes.
+import { canonicalJson } from "../../../core/json/digest.ts";
+import { at, isJsonObject, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import {
+  apiVersionOf,
+  fieldManager,
+  type Kind,
+  type KubeObject,
+  type Locator,
+  type ObjectRef,
+  pathOf,
+} from "../../../core/kube/kube.ts";
+import type { ObjectChange } from "../../../core/records/plan.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { ManifestDocument } from "../../../core/ports/manifests.ts";
+import { type FieldConflict, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { applyManager } from "../../../kubernetes/field-managers.ts";
+import { withoutFields } from "../../../kubernetes/field-path.ts";
+import { meaningOf, sameMeaning } from "../../../kubernetes/normalise.ts";
+import type { Neighbours } from "../../../kubernetes/ownership.ts";
+import { applyPatch } from "../../../changes/drafts/change.ts";
+import { neighboursIn, noNeighbours } from "../../../kubernetes/live/neighbours.ts";
+
+export interface Prepared {
+  readonly index: number;
+  readonly ref: ObjectRef;
+  readonly body: JsonObject;
+  readonly live: KubeObject | null;
+  /** As the dry run says that it would be stored. */
+  readonly after: KubeObject | null;
+  /** Send with force: the conflicts are all with earlier applies of this bot, or the person asked for it. */
+  readonly force: boolean;
+  /** Fields taken over from others because the person asked for it. */
+  readonly takes: readonly FieldConflict[];
+  readonly unchanged: boolean;
+  /** Of a workload whose replicas change: who else sets them. */
+  readonly neighbours: Neighbours;
+}
+
+/** What happens to fields that others changed: they are asked about, taken over, or left as they are. */
+export const conflictWays = ["ask", "take", "leave"] as const;
+export type ConflictWay = (typeof conflictWays)[number];
+
+export interface ApplyOptions {
+  readonly conflicts: ConflictWay;
+  /** For documents that name no namespace. */
+  readonly namespace: string | null;
+}
+
+/** Where a document would go: its kind on that cluster, namespace and name. */
+export async function locate(
+  cluster: Cluster,
+  document: ManifestDocument,
+  namespace: string | null,
+): Promise<Locator | Refusal> {
+  const { content } = document;
+  const kind = await cluster.kindOfManifest(textAt(content, "apiVersion"), textAt(content, "kind"));
+  if (isRefusal(kind)) return kind;
+  const name = textAt(content, "metadata", "name");
+  return { cluster: cluster.info.name, kind, namespace: namespaceOf(kind, content, namespace), name };
+}
+
+function namespaceOf(kind: Kind, content: JsonObject, fallback: string | null): string | null {
+  if (!kind.namespaced) return null;
+  const own = textAt(content, "metadata", "namespace");
+  return own === "" ? (fallback ?? "default") : own;
+}
+
+/** Others changed fields that it sets. What they hold is told once all documents are known, and with them all that is secret. */
+export interface Conflicting {
+  readonly kind: "conflicting";
+  readonly ref: ObjectRef;
+  readonly live: KubeObject;
+  readonly body: JsonObject;
+  readonly conflicts: readonly FieldConflict[];
+}
+
+export async function prepareDocument(
+  cluster: Cluster,
+  document: ManifestDocument,
+  options: ApplyOptions,
+): Promise<Prepared | Conflicting | Refusal> {
+  const place = await locate(cluster, document, options.namespace);
+  if (isRefusal(place)) return place;
+  if (!place.kind.verbs.includes("patch")) {
+    return refuse(
+      "wrong-kind",
+      `${apiVersionOf(place.kind)} ${place.kind.kind} can't be applied: the API server does not support it for this kind.`,
+      "Remove the document from the manifest.",
+    );
+  }
+  const live = await cluster.read(place);
+  if (isRefusal(live)) return live;
+  const ref: ObjectRef = { ...place, uid: textAt(live ?? undefined, "metadata", "uid") };
+  const sent = { index: document.index, ref, body: bodyOf(document.content, place), live, force: false, takes: [] };
+  const tried = await preview(cluster, sent, options.conflicts);
+  return isRefusal(tried) || "conflicts" in tried ? tried : finished(cluster, tried.sent, tried.after);
+}
+
+interface Tried {
+  readonly sent: Sent;
+  readonly after: KubeObject | null;
+}
+
+async function preview(cluster: Cluster, sent: Sent, way: ConflictWay): Promise<Tried | Conflicting | Refusal> {
+  const after = await cluster.preview(applyChange(sent).call);
+  if (!isRefusal(after)) return { sent, after };
+  const { conflicts = [] } = after;
+  // A conflict that names no owner may be with anybody: nothing is forced then.
+  if (after.code !== "field-conflict" || conflicts.length === 0 || sent.force) return after;
+  // An apply of this bot from when it had another name is followed by this one.
+  const others = conflicts.filter(({ owner }) => owner !== `"${fieldManager}"`);
+  if (way === "ask") {
+    // Nobody is asked to choose about what the cluster refuses either way.
+    const taken = await preview(cluster, sent, "take");
+    const { ref, live, body } = sent;
+    return isRefusal(taken) ? taken : { kind: "conflicting", ref, live: live ?? {}, body, conflicts: others };
+  }
+  if (way === "take") return preview(cluster, { ...sent, force: true, takes: others }, way);
+  const fields = others.map(({ field }) => field);
+  const left = withoutFields(sent.body, fields);
+  return canonicalJson(left) === canonicalJson(sent.body) ? after : preview(cluster, { ...sent, body: left }, way);
+}
+
+type Sent = Omit<Prepared, "after" | "unchanged" | "neighbours">;
+
+async function finished(cluster: Cluster, sent: Sent, after: KubeObject | null): Promise<Prepared | Refusal> {
+  const { live, ref } = sent;
+  const unchanged = live !== null && after !== null && sameMeaning(live, after);
+  const replicas = (object: KubeObject | null) => at(object ?? undefined, "spec", "replicas");
+  const scales = live !== null && replicas(live) !== undefined && replicas(live) !== replicas(after);
+  const neighbours = scales ? await neighboursIn(cluster, ref.namespace) : noNeighbours;
+  return isRefusal(neighbours) ? neighbours : { ...sent, after, unchanged, neighbours };
+}
+
+/** The document without what a client must not send in server-side apply. */
+function bodyOf(content: JsonObject, place: Locator): JsonObject {
+  const { status: _status, ...body } = content;
+  const {
+    managedFields: _fields,
+    resourceVersion: _version,
+    uid: _uid,
+    creationTimestamp: _at,
+    generation: _generation,
+    ...metadata
+  } = mapAt(content, "metadata");
+  return { ...body, metadata: { ...metadata, ...(place.namespace === null ? {} : { namespace: place.namespace }) } };
+}
+
+export function applyChange(one: Sent): ObjectChange {
+  return {
+    kind: "object",
+    object: one.ref,
+    operation: one.live === null ? "create" : "update",
+    call: {
+      method: "PATCH",
+      path: pathOf(one.ref),
+      query: { fieldManager: applyManager, fieldValidation: "Strict", force: String(one.force) },
+      contentType: applyPatch,
+      body: one.body,
+      guard: one.live === null ? "create" : "body-metadata",
+    },
+    before: isJsonObject(one.live) ? meaningOf(one.live) : null,
+  };
+}

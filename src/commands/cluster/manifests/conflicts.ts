@@ -1,0 +1,51 @@
+// Fields that others changed since: who set what, and what the manifest has instead.
+import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { type FieldConflict, type Refusal, refuse } from "../../../core/refusal.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { managerWords } from "../../../kubernetes/field-managers.ts";
+import { fieldAt } from "../../../kubernetes/field-path.ts";
+import { redactSide } from "../../../kubernetes/redact-diff.ts";
+import type { Conflicting } from "./apply-object.ts";
+
+const valueShown = 100;
+
+/** Of all documents at once: by now everything is known that must not be shown. */
+export function conflictRefusal(cluster: Cluster, all: readonly Conflicting[]): Refusal {
+  const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
+  const told = all.map((one, index) =>
+    withValues(one, redactSide(fullName(one.ref), shown.slice(2 * index, 2 * index + 2))),
+  );
+  const objects = told.map((conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(conflictWords).join("; ")}.`);
+  return {
+    ...refuse(
+      "field-conflict",
+      objects.join("\n"),
+      "To keep these fields as they are, add --conflicts leave. To replace them with the manifest's values, add --conflicts take.",
+    ),
+    conflicts: told.flat(),
+  };
+}
+
+function withValues({ ref, conflicts }: Conflicting, [live, body]: readonly unknown[]): readonly FieldConflict[] {
+  const object = fullName(ref);
+  const isSecret = ref.kind.group === "" && ref.kind.kind === "Secret";
+  return conflicts.map((conflict) => {
+    const values = { there: valueIn(live, conflict.field), wanted: valueIn(body, conflict.field) };
+    return { ...conflict, object, ...(isSecret ? {} : { values }) };
+  });
+}
+
+/** `.spec.replicas belongs to kubectl-edit, which set 9; the manifest has 3`. */
+function conflictWords({ field, owner, values }: FieldConflict): string {
+  const whose = `${field} is managed by ${managerWords(owner)}`;
+  return values === undefined ? whose : `${whose}, which set ${values.there}; the manifest has ${values.wanted}`;
+}
+
+function valueIn(object: unknown, field: string): string {
+  const value = isJsonObject(object) ? fieldAt(object as JsonObject, field) : undefined;
+  if (value === undefined) return "nothing";
+  const text = visible(typeof value === "string" ? value : JSON.stringify(value));
+  return text.length > valueShown ? `${text.slice(0, valueShown)}…` : text;
+}

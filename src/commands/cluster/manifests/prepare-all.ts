@@ -1,0 +1,66 @@
+// All documents of a manifest against the cluster, several at a time; everything that is wrong is told at once, with its lines.
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { type ApplyOptions, type Conflicting, type Prepared, prepareDocument } from "./apply-object.ts";
+import { conflictRefusal } from "./conflicts.ts";
+
+/** Each takes a few calls; more at once would only wait in the API server's own queue. */
+const atOnce = 8;
+/** More than these nobody mends at once. */
+const mostTold = 10;
+
+export interface Written {
+  readonly manifests: Manifests;
+  readonly text: string;
+  readonly documents: readonly ManifestDocument[];
+}
+
+interface Wrong {
+  readonly document: ManifestDocument;
+  readonly refusal: Refusal;
+}
+
+export async function prepareAll(
+  cluster: Cluster,
+  written: Written,
+  options: ApplyOptions,
+): Promise<readonly Prepared[] | Refusal> {
+  const tried = await severalAtOnce(written.documents, atOnce, async (document) => ({
+    document,
+    prepared: await prepareDocument(cluster, document, options),
+  }));
+  const wrong = tried.flatMap(({ document, prepared }) =>
+    isRefusal(prepared) ? [{ document, refusal: prepared }] : [],
+  );
+  // What is wrong comes first: what others own is asked about once the rest is right.
+  if (wrong.length > 0) return together(cluster, wrong, written);
+  const all = tried.map(({ prepared }) => prepared);
+  const conflicting = all.filter((one): one is Conflicting => "conflicts" in one);
+  if (conflicting.length > 0) return conflictRefusal(cluster, conflicting);
+  return all.filter((one): one is Prepared => "after" in one);
+}
+
+/** With all that is secret hidden once more: one document may name what another one keeps. */
+async function together(cluster: Cluster, wrong: readonly Wrong[], written: Written): Promise<Refusal> {
+  const messages: string[] = [];
+  for (const one of wrong.slice(0, mostTold)) messages.push(await inDocument(one, written));
+  const rest = wrong.length - messages.length;
+  const { faults: _faults, ...first } = wrong.map(({ refusal }) => refusal).reduce((one) => one);
+  const message = [...messages, ...(rest > 0 ? [`And ${rest} more.`] : [])].join("\n");
+  return { ...first, message: cluster.hide(message) };
+}
+
+async function inDocument({ document, refusal }: Wrong, { manifests, text }: Written): Promise<string> {
+  const where = `Document ${document.index} (line ${document.line})`;
+  const { faults = [] } = refusal;
+  if (faults.length === 0) return `${where}: ${refusal.message}`;
+  const fields = faults.map(({ field }) => field);
+  const lines = await manifests.linesOf(text, document.index, fields);
+  const says = faults.map(({ field, says }, index) => {
+    const line = lines[index] ?? null;
+    return `${line === null ? "" : `line ${line}, `}${field} ${says}`;
+  });
+  return `${where} is invalid: ${says.join("; ")}.`;
+}

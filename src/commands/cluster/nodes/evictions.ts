@@ -1,0 +1,106 @@
+// Evictions as changes of a plan, and what approvers must know of them.
+import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
+import type { ObjectChange } from "../../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
+import { selectorMatches } from "../../../kubernetes/selector.ts";
+import { placed } from "./pods-on-node.ts";
+
+export interface Leaving {
+  readonly pod: KubeObject;
+  readonly fate: Drained;
+}
+
+/**
+ * Of the pod with this uid and no other. What is approved of it is what is lost: whose it is, none where nothing creates it
+ * again, and its emptyDir volumes.
+ */
+export function evictionOf(
+  { pod, fate }: Leaving,
+  { cluster, kind }: Pick<ObjectRef, "cluster" | "kind">,
+): ObjectChange {
+  const { name = "", namespace = "", uid = "", labels = {}, ownerReferences = [] } = mapAt(pod, "metadata");
+  const object: ObjectRef = { cluster, kind, name: String(name), namespace: String(namespace), uid: String(uid) };
+  const volumes = fate.loses.map((volume) => ({ name: volume, emptyDir: {} }));
+  return {
+    kind: "object",
+    object,
+    operation: "delete",
+    call: {
+      method: "POST",
+      path: pathOf(object, "eviction"),
+      query: {},
+      contentType: "application/json",
+      body: { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } },
+      guard: "eviction-preconditions",
+    },
+    before: {
+      ...{ apiVersion: "v1", kind: "Pod" },
+      metadata: { name, namespace, labels, ...(fate.isUnmanaged ? {} : { ownerReferences }) },
+      spec: { nodeName: textAt(pod, "spec", "nodeName"), ...(volumes.length === 0 ? {} : { volumes }) },
+    },
+  };
+}
+
+/** From the changes alone, so that the same approved evictions have the same risks whatever else runs on the node by then. */
+export function evictionRisks(evictions: readonly ObjectChange[], node: string): readonly RiskFact[] {
+  if (evictions.length === 0) return [];
+  const count = evictions.length === 1 ? "1 pod is" : `${evictions.length} pods are`;
+  const told = evictions.flatMap(({ before }): readonly RiskFact[] => {
+    const name = `Pod ${placed(before ?? {})}`;
+    const lost = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));
+    const isUnmanaged = at(before ?? {}, "metadata", "ownerReferences") === undefined;
+    return [
+      ...(lost.length === 0 ? [] : [high("data-loss", `${name} loses its emptyDir data: ${lost.join(", ")}.`)]),
+      ...(isUnmanaged ? [high("deletion", `${name} has no controller, so nothing creates it again.`)] : []),
+    ];
+  });
+  const says = `${count} evicted. Controllers create new ones on other nodes.`;
+  return [...told, { kind: "deletion", level: "medium", says, object: node }];
+}
+
+const high = (kind: RiskFact["kind"], says: string): RiskFact => ({ kind, level: "high", says, object: "" });
+
+/** Budgets that allow no disruption now, with the pods that wait for them. */
+export function blockedRisks(leaving: readonly Leaving[], budgets: readonly KubeObject[]): readonly RiskFact[] {
+  return budgets
+    .filter((budget) => at(budget, "status", "disruptionsAllowed") === 0)
+    .flatMap((budget) => {
+      const pods = leaving.filter(({ pod }) => guards(budget, pod)).map(({ pod }) => textAt(pod, "metadata", "name"));
+      const says = `PodDisruptionBudget ${placed(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
+      return pods.length === 0 ? [] : [{ kind: "pdb-blocks", level: "medium", says, object: placed(budget) } as const];
+    });
+}
+
+/** Pods that a budget may hold back come last, so that the others do not wait for them. */
+export function guardedLast(leaving: readonly Leaving[], budgets: readonly KubeObject[]): readonly Leaving[] {
+  const isGuarded = ({ pod }: Leaving): boolean => budgets.some((budget) => guards(budget, pod));
+  return [...leaving.filter((one) => !isGuarded(one)), ...leaving.filter(isGuarded)];
+}
+
+/** The API server never evicts a pod that two budgets are about. */
+export function twiceGuarded(leaving: readonly Leaving[], budgets: readonly KubeObject[]): Refusal | null {
+  for (const { pod } of leaving) {
+    const [first, second] = budgets.filter((budget) => guards(budget, pod));
+    if (first === undefined || second === undefined) continue;
+    const names = [first, second].map((budget) => textAt(budget, "metadata", "name")).join(" and ");
+    return refuse(
+      "cluster-rejects",
+      `Pod ${placed(pod)} can't be evicted: it has two PodDisruptionBudgets, ${names}.`,
+      "Delete one of them first, or change its selector.",
+    );
+  }
+  return null;
+}
+
+/** Finished and waiting pods disrupt nothing (kubernetes pkg/registry/core/pod/storage/eviction.go, canIgnorePDB). */
+function guards(budget: KubeObject, pod: KubeObject): boolean {
+  return (
+    !isFinished(pod) &&
+    textAt(pod, "status", "phase") !== "Pending" &&
+    textAt(budget, "metadata", "namespace") === textAt(pod, "metadata", "namespace") &&
+    selectorMatches(at(budget, "spec", "selector"), mapAt(pod, "metadata", "labels"))
+  );
+}

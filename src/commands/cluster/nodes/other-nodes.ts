@@ -1,0 +1,23 @@
+// Where pods can go that a node no longer takes.
+import { textAt } from "../../../core/json/json.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import { takesPods } from "../../../kubernetes/nodes.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+/** How many other nodes take new pods. */
+export async function othersThatTakePods(cluster: Cluster, { ref }: Live): Promise<number | Refusal> {
+  const nodes = await cluster.list({ kind: ref.kind, namespace: null, limit: 500 });
+  if (isRefusal(nodes)) return nodes;
+  return nodes.items.filter((node) => textAt(node, "metadata", "name") !== ref.name).filter(takesPods).length;
+}
+
+export function othersNotes(others: number): readonly string[] {
+  return others === 0 ? [] : [`${others} other ${others === 1 ? "node accepts" : "nodes accept"} new pods.`];
+}
+
+export function noneLeft(others: number, object: string): readonly RiskFact[] {
+  const says = "No other node accepts new pods, so restarted pods will stay pending.";
+  return others > 0 ? [] : [{ kind: "no-nodes-left", level: "high", says, object }];
+}

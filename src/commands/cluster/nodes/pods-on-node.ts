@@ -1,0 +1,64 @@
+// The pods of a node, and what has a word about their eviction: the DaemonSets and disruption budgets that are there.
+import { textAt } from "../../../core/json/json.ts";
+import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { controllerOf } from "../../../kubernetes/drain.ts";
+
+/** More than any kubelet runs. */
+const mostPods = 2_000;
+
+export interface PodsOnNode {
+  readonly kind: Kind;
+  /** By namespace and name. */
+  readonly pods: readonly KubeObject[];
+  /** `namespace/name` of DaemonSets that pods here name and that are no more. */
+  readonly missingSets: ReadonlySet<string>;
+}
+
+export async function podsOnNode(cluster: Cluster, node: string): Promise<PodsOnNode | Refusal> {
+  const kind = await cluster.kindOfManifest("v1", "Pod");
+  if (isRefusal(kind)) return kind;
+  const asked = { kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: mostPods };
+  const listed = await cluster.list(asked);
+  if (isRefusal(listed)) return listed;
+  const missingSets = await setsMissing(cluster, listed.items);
+  if (isRefusal(missingSets)) return missingSets;
+  const pods = listed.items.toSorted((a, b) => (placed(a) < placed(b) ? -1 : 1));
+  return { kind, pods, missingSets };
+}
+
+/** `namespace/name` */
+export function placed(object: KubeObject): string {
+  return `${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name")}`;
+}
+
+async function setsMissing(cluster: Cluster, pods: readonly KubeObject[]): Promise<ReadonlySet<string> | Refusal> {
+  const owners = pods
+    .map((pod) => ({ namespace: textAt(pod, "metadata", "namespace"), owner: controllerOf(pod) }))
+    .filter(({ owner }) => textAt(owner, "kind") === "DaemonSet");
+  const sets = new Map(
+    owners.map(({ namespace, owner }) => {
+      const name = textAt(owner, "name");
+      return [`${namespace}/${name}`, { namespace, name }];
+    }),
+  );
+  if (sets.size === 0) return new Set();
+  const kind = await cluster.kindOfManifest("apps/v1", "DaemonSet");
+  if (isRefusal(kind)) return kind;
+  const missing = new Set<string>();
+  for (const [key, { namespace, name }] of sets) {
+    const set = await cluster.read({ cluster: cluster.info.name, kind, namespace, name });
+    if (isRefusal(set)) return set;
+    if (set === null) missing.add(key);
+  }
+  return missing;
+}
+
+/** All disruption budgets; none where the cluster has no such kind. */
+export async function budgetsOf(cluster: Cluster): Promise<readonly KubeObject[] | Refusal> {
+  const kind = await cluster.kindOf("poddisruptionbudgets.policy");
+  if (isRefusal(kind)) return kind.code === "no-such-kind" ? [] : kind;
+  const listed = await cluster.list({ kind, namespace: null, limit: 2_000 });
+  return isRefusal(listed) ? listed : listed.items;
+}

@@ -1,0 +1,16 @@
+// Values of a manifest that are not what was typed: `defaultMode: 0400` is 256.
+import { textAt } from "../../../core/json/json.ts";
+import type { ManifestDocument } from "../../../core/ports/manifests.ts";
+import { isSecretName } from "../../../core/secrets/secret-names.ts";
+import { visible } from "../../../core/text/visible.ts";
+
+/** A sentence for the document, or none. */
+export function readAsWords({ content, readAs = [] }: ManifestDocument): readonly string[] {
+  if (readAs.length === 0) return [];
+  const name = `${textAt(content, "kind")} ${textAt(content, "metadata", "name")}`;
+  // A password such as 0123456 is read as another number too.
+  const values = readAs.map(({ field, typed, value }) =>
+    isSecretName(field) && typeof value !== "boolean" ? field : `${field}: ${visible(typed)} → ${value}`,
+  );
+  return [`YAML reads some values of ${name} differently than typed: ${values.join(", ")}.`];
+}

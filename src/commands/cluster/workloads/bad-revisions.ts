@@ -1,0 +1,97 @@
+// Marks the revisions of a workload that failed or were rolled back, from its own history and from the bot's requests.
+
+import { at, mapAt, textAt } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import { objectChanges } from "../../../core/records/plan.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import type { PastChange } from "../../../core/ports/past-changes.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { isControlledBy, numbersOf, type Revision, withoutHash } from "../../../kubernetes/history.ts";
+import { sameMeaning } from "../../../kubernetes/normalise.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import { listRevisions } from "../../../kubernetes/live/revisions.ts";
+
+/** Oldest first, each with its `problem` if it has one. */
+export async function listMarkedRevisions(
+  { clusters, pastChanges }: Pick<Ports, "clusters" | "pastChanges">,
+  live: Live & { readonly workload?: Live | null },
+): Promise<readonly Revision[] | Refusal> {
+  const revisions = await listRevisions(clusters, live);
+  if (isRefusal(revisions)) return revisions;
+  const holders = [live, ...(live.workload ? [live.workload] : [])];
+  const found = await Promise.all(holders.map(({ ref }) => pastChanges.of(fullName(ref))));
+  const past = found
+    .flat()
+    .filter(({ plan }) =>
+      objectChanges(plan.changes).some(({ object }) => holders.some(({ ref }) => ref.uid === object.uid)),
+    );
+  const failedAnalyses = isRollout(live.ref) ? await revisionsWithFailedAnalysis(clusters, live) : [];
+  return revisions.map((one) => {
+    const problem =
+      rolledBackByBot(one, past) ??
+      failedByBot(one, past) ??
+      (failedAnalyses.includes(one.revision) ? "failed its analysis" : null) ??
+      (isRolledBack(one, revisions) ? "was rolled back" : null) ??
+      (isRollout(live.ref) && isNeverPromoted(one, revisions, live) ? "was never fully promoted" : null);
+    return problem === null ? one : { ...one, problem };
+  });
+}
+
+function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): string | null {
+  for (const { invocation, plan, credit } of past) {
+    const [change] = objectChanges(plan.changes);
+    const ofRollout = textAt(change?.before, "metadata", "annotations", rolloutRevision);
+    if (invocation.verb === "abort" && ofRollout === String(revision)) return `was aborted${credit}`;
+    if (invocation.verb !== "rollback" && invocation.verb !== "undo") continue;
+    // Going forward to a bad revision again says nothing against the one that was left.
+    if (plan.risks.some(({ kind }) => kind === "bad-revision")) continue;
+    if (plan.undo.kind === "command" && plan.undo.invocation.args.to === String(revision))
+      return `${plan.replacesFailing === true ? "had no ready pod and " : ""}was rolled back${credit}`;
+  }
+  return null;
+}
+
+/** The last request that rolled out exactly this template counts. With several goals another one may have failed. */
+function failedByBot({ template }: Revision, past: readonly PastChange[]): string | null {
+  const last = past.find(({ plan }) =>
+    objectChanges(plan.changes).some(({ before, after }) => {
+      const [was, is] = [before, after].map((side) =>
+        sameMeaning(withoutHash(mapAt(side, "spec", "template")), template),
+      );
+      return is === true && was === false;
+    }),
+  );
+  return last?.state === "failed" && last.plan.goals.length === 1
+    ? `failed when it was rolled out${last.credit}`
+    : null;
+}
+
+/** By anybody: the next revision brought back a template that is older than this one. */
+function isRolledBack(one: Revision, all: readonly Revision[]): boolean {
+  const next = all.find((other) => numbersOf(other).includes(one.revision + 1));
+  if (next === undefined) return false;
+  // A ControllerRevision keeps no former numbers.
+  return one.data === null
+    ? Math.min(...numbersOf(next)) < Math.min(...numbersOf(one))
+    : next.createdAt < one.createdAt;
+}
+
+function isNeverPromoted({ revision }: Revision, all: readonly Revision[], { object }: Live): boolean {
+  const stableHash = textAt(object, "status", "stableRS");
+  const stable = all.find(({ template }) => at(template, "metadata", "labels", rolloutHash) === stableHash);
+  return stable !== undefined && revision > stable.revision && revision < rolloutState(object).revision;
+}
+
+/** Argo aborts these by itself. A person who may not list AnalysisRuns can still roll back. */
+async function revisionsWithFailedAnalysis(clusters: Clusters, { ref, object }: Live): Promise<readonly number[]> {
+  const cluster = clusters.get(ref.cluster);
+  const kind = await cluster?.kindOf("analysisruns.argoproj.io");
+  if (cluster === null || kind === undefined || isRefusal(kind)) return [];
+  const runs = await cluster.list({ kind, namespace: ref.namespace, labelSelector: rolloutHash, limit: 500 });
+  return (isRefusal(runs) ? [] : runs.items)
+    .filter((run) => isControlledBy(run, object) && textAt(run, "status", "phase") === "Failed")
+    .map((run) => Number(textAt(run, "metadata", "annotations", rolloutRevision)));
+}

@@ -1,0 +1,85 @@
+// Corrects an overview for Deployments whose pods a Rollout runs. The watch caches hold no Rollouts, so these are read on demand.
+import { numberAt } from "../../../core/json/json.ts";
+import { typedName } from "../../../core/kube/kube.ts";
+import type { Cluster, Overview, OverviewScope, WorkloadHealth, WorkloadRow } from "../../../core/ports/clusters.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { rolloutState, standingWords } from "../../../kubernetes/argo-rollout.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
+
+/** The rows that may be wrong without their Rollouts. Where no Rollout has pods, there are none. */
+export function rowsToCheck({ workloads, rolloutNamespaces }: Overview, scope: OverviewScope): readonly WorkloadRow[] {
+  if (rolloutNamespaces === undefined) return [];
+  return workloads.filter(
+    ({ object, desired }) =>
+      (desired === 0 || scope.kind === "workload") &&
+      isDeployment(object) &&
+      rolloutNamespaces.includes(object.namespace ?? ""),
+  );
+}
+
+export interface WithRollouts {
+  readonly overview: Overview;
+  readonly notes: readonly string[];
+}
+
+export async function withRollouts(cluster: Cluster, overview: Overview, scope: OverviewScope): Promise<WithRollouts> {
+  const byNamespace = Map.groupBy(rowsToCheck(overview, scope), ({ object }) => object.namespace);
+  const found = new Map<WorkloadRow, readonly Live[]>();
+  const notes = await severalAtOnce([...byNamespace], 4, async ([namespace, rows]) => {
+    const all = await listReferringRollouts(cluster, namespace, cluster.shared);
+    if (isRefusal(all)) return [`Rollouts in ${namespace} were not read. They may run pods that are not counted here.`];
+    return rows.flatMap((row) => {
+      const rollouts = all.filter((one) => refersTo(one, row.object));
+      if (rollouts.length > 0) found.set(row, rollouts);
+      return rollouts.map(({ ref }) => `${typedName(ref)} runs the pods of Deployment ${row.object.name}.`);
+    });
+  });
+  if (found.size === 0) return { overview, notes: notes.flat() };
+  const workloads = overview.workloads.map((row) => (found.get(row) ?? []).reduce(addRollout, row));
+  const pods = scope.kind === "workload" ? await withTheirPods(cluster, overview, [...found.values()].flat()) : {};
+  return { overview: { ...overview, workloads, ...pods }, notes: notes.flat() };
+}
+
+const countOf = ({ object }: Live, field: string): number => numberAt(object, 0, "status", field);
+
+function addRollout(row: WorkloadRow, rollout: Live): WorkloadRow {
+  const [desired, available] = [numberAt(rollout.object, 1, "spec", "replicas"), countOf(rollout, "availableReplicas")];
+  const state = rolloutState(rollout.object);
+  const health = healthOf(rollout, desired);
+  const says = `Rollout ${rollout.ref.name}: ${available} of ${desired} ready. ${standingWords(state)} ${state.message}`;
+  const isWorse = row.health === "scaled-to-zero" || (row.health === "healthy" && health !== "scaled-to-zero");
+  return {
+    ...row,
+    desired: row.desired + desired,
+    ready: row.ready + available,
+    available: row.available + available,
+    updated: row.updated + countOf(rollout, "updatedReplicas"),
+    ...(isWorse ? { health, says: says.trim() } : {}),
+  };
+}
+
+function healthOf(rollout: Live, desired: number): WorkloadHealth {
+  const { phase, isStable, isSeen } = rolloutState(rollout.object);
+  if (desired === 0) return "scaled-to-zero";
+  if (phase === "Degraded") return "degraded";
+  if (phase === "Paused") return "paused";
+  if (!isStable || !isSeen) return "progressing";
+  return countOf(rollout, "availableReplicas") < desired ? "degraded" : "healthy";
+}
+
+/** The overview of a namespace or a cluster counts these pods already. */
+async function withTheirPods(
+  cluster: Cluster,
+  { pods, troubled }: Overview,
+  rollouts: readonly Live[],
+): Promise<Pick<Overview, "pods" | "troubled">> {
+  const all = await Promise.all(rollouts.map(({ ref }) => cluster.lookOver({ kind: "workload", object: ref })));
+  const seen = all.flatMap((one) => (one === null || isRefusal(one) ? [] : [one]));
+  const sum = (field: keyof typeof pods) => seen.reduce((total, one) => total + one.pods[field], pods[field]);
+  return {
+    pods: { total: sum("total"), ready: sum("ready"), pending: sum("pending"), failed: sum("failed") },
+    troubled: [...troubled, ...seen.flatMap((one) => one.troubled)],
+  };
+}

@@ -1,0 +1,28 @@
+// Jobs that pods wait for before they start: a migration before the release that needs it.
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { nameOf } from "./named.ts";
+
+/** Its init container runs on without an error, and no other container has begun. */
+export function waitingInit(pod: KubeObject): Json | undefined {
+  if (textAt(pod, "status", "phase") !== "Pending") return undefined;
+  const running = listAt(pod, "status", "initContainerStatuses")
+    .filter((one) => at(one, "state", "running") !== undefined)
+    .map((one) => textAt(one, "name"));
+  // A sidecar among them is meant to run on.
+  return listAt(pod, "spec", "initContainers").find(
+    (one) => running.includes(textAt(one, "name")) && textAt(one, "restartPolicy") !== "Always",
+  );
+}
+
+/** The Job is named in what waits, or runs the same program: nothing else says what an init container waits for. */
+export function isAwaited(job: KubeObject, pod: KubeObject): boolean {
+  const [{ namespace, name }, init] = [nameOf(job), waitingInit(pod)];
+  if (init === undefined || nameOf(pod).namespace !== namespace) return false;
+  if (JSON.stringify([at(init, "command"), at(init, "args"), at(init, "env")]).includes(name)) return true;
+  const ours = listAt(pod, "spec", "containers").map(programOf);
+  return listAt(job, "spec", "template", "spec", "containers").some((one) => ours.includes(programOf(one)));
+}
+
+/** An image without its tag and digest. */
+const programOf = (container: Json): string => textAt(container, "image").replace(/@.*$|:[^:/]*$/, "");

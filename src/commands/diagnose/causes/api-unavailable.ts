@@ -1,0 +1,52 @@
+// An API that another server adds to the cluster, such as metrics.k8s.io, and that does not answer.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { conditionIn } from "../conditions.ts";
+import type { Next } from "../finding.ts";
+import { type Named, nameOf } from "../named.ts";
+import type { World } from "../world.ts";
+import { scaledBy } from "./autoscaler.ts";
+
+export const apiUnavailable: Cause = {
+  ...{ slug: "api-unavailable", layer: "control plane" },
+  means:
+    "An API that another server adds to the cluster does not answer. Autoscalers lack metrics, and namespaces can't be deleted.",
+  shownBy: "The APIService's condition Available.",
+  mend: "Mend the pods behind its service.",
+  find: (world) =>
+    world.all("APIService").flatMap((api) => {
+      const available = conditionIn(api, "Available");
+      if (available?.isFalse !== true) return [];
+      const group = textAt(api, "spec", "group");
+      const service = serviceOf(api);
+      const next: readonly Next[] =
+        service === null ? [] : [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: service }];
+      return [
+        {
+          ...{ object: nameOf(api), since: available.since, harmed: harmedBy(world, group), next },
+          says: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
+          // It is certain, but what people use may well go on.
+          evidence: [{ says: `${available.reason}: ${available.message}`, weight: 65 }],
+        },
+      ];
+    }),
+};
+
+function serviceOf(api: KubeObject): Named | null {
+  const [namespace, name] = [textAt(api, "spec", "service", "namespace"), textAt(api, "spec", "service", "name")];
+  return name === "" ? null : { kind: "Service", namespace, name };
+}
+
+/** Workloads whose autoscaler asks this API in vain, and namespaces that can't end without it. */
+function harmedBy(world: World, group: string): readonly Named[] {
+  const scaled = world
+    .all("HorizontalPodAutoscaler")
+    .filter((one) => conditionIn(one, "ScalingActive")?.message.includes(group) === true)
+    .map(scaledBy);
+  const ending = world
+    .all("Namespace")
+    .filter((one) => conditionIn(one, "NamespaceDeletionDiscoveryFailure")?.message.includes(group) === true)
+    .map(nameOf);
+  return [...scaled, ...ending];
+}

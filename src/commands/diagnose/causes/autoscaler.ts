@@ -1,0 +1,152 @@
+// Autoscalers that can't do their work. At their minimum, or switched off by a workload scaled to 0, they are well.
+import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { quantity } from "../../../kubernetes/quantity.ts";
+import type { Cause } from "../cause.ts";
+import { conditionIn } from "../conditions.ts";
+import { type Named, nameOf } from "../named.ts";
+import type { World } from "../world.ts";
+
+/** Metrics of new pods take some minutes. */
+const settlingMs = 5 * 60_000;
+
+/** What an autoscaler scales. */
+export const scaledBy = (autoscaler: KubeObject): Named => ({
+  kind: textAt(autoscaler, "spec", "scaleTargetRef", "kind"),
+  namespace: textAt(autoscaler, "metadata", "namespace"),
+  name: textAt(autoscaler, "spec", "scaleTargetRef", "name"),
+});
+
+/** Source: k8s.io/kubernetes pkg/controller/podautoscaler. */
+const lacksRequest = /missing (?:pod-level )?request for (\S+) in (?:container (\S+) of )?Pod/;
+
+/** Why it can't tell how many pods are needed; null where it can, or need not. */
+function blindness(world: World, autoscaler: KubeObject) {
+  const active = conditionIn(autoscaler, "ScalingActive");
+  if (active?.isFalse !== true || active.reason === "ScalingDisabled") return null;
+  return active.since !== null && world.at - active.since < settlingMs ? null : active;
+}
+
+const onScaled = (autoscaler: KubeObject, since: number | null) => ({
+  ...{ object: nameOf(autoscaler), since },
+  harmed: [scaledBy(autoscaler)],
+});
+
+const blind: Cause = {
+  ...{ slug: "autoscaler-blind", layer: "workload" },
+  means: "An autoscaler gets no metrics, so it neither adds nor removes pods.",
+  shownBy: "The autoscaler's condition ScalingActive.",
+  mend: "Mend what serves the metrics, or scale by hand until then.",
+  find: (world) =>
+    world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
+      const active = blindness(world, autoscaler);
+      if (active === null || lacksRequest.test(active.message)) return [];
+      return [
+        {
+          ...onScaled(autoscaler, active.since),
+          says: "Its autoscaler gets no metrics, so the number of pods stays as it is",
+          evidence: [{ says: active.message, weight: 55 }],
+          next: [{ kind: "run", label: "Usage", verb: "top", on: scaledBy(autoscaler) }],
+        },
+      ];
+    }),
+};
+
+const needsRequests: Cause = {
+  ...{ slug: "autoscaler-needs-requests", layer: "workload" },
+  means: "An autoscaler measures usage against what containers request, and one of them requests nothing.",
+  shownBy: "The autoscaler's condition ScalingActive, which names the container.",
+  mend: "Declare resources.requests for that container.",
+  find: (world) =>
+    world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
+      const active = blindness(world, autoscaler);
+      const [, resource = "", container = ""] = lacksRequest.exec(active?.message ?? "") ?? [];
+      if (active === null || resource === "") return [];
+      const usual = resource === "memory" ? "256Mi" : "100m";
+      return [
+        {
+          ...onScaled(autoscaler, active.since),
+          says: `Its autoscaler can't work: ${container === "" ? "the pod" : `container ${container}`} requests no ${resource}`,
+          evidence: [{ says: active.message, weight: 60 }],
+          next: [
+            {
+              ...{ kind: "edit", says: "Request what it usually uses, for example:" },
+              paste: `resources:\n  requests:\n    ${resource}: ${usual}`,
+            },
+          ],
+        },
+      ];
+    }),
+};
+
+const atMaximum: Cause = {
+  ...{ slug: "autoscaler-at-maximum", layer: "workload" },
+  means:
+    "A workload has as many pods as its autoscaler may give it, and they are busier than they should be. People notice slow answers.",
+  shownBy: "The autoscaler's condition ScalingLimited, and its metrics above their target.",
+  mend: "Raise maxReplicas, or find out why the load is higher than usual.",
+  find: (world) =>
+    world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
+      const limited = conditionIn(autoscaler, "ScalingLimited");
+      const load = loadOf(autoscaler);
+      if (limited?.isTrue !== true || limited.reason !== "TooManyReplicas" || load === null) return [];
+      const most = numberAt(autoscaler, 1, "spec", "maxReplicas");
+      const enough = Math.max(most + 1, Math.ceil(most * load.ratio));
+      const { namespace, name } = nameOf(autoscaler);
+      return [
+        {
+          ...onScaled(autoscaler, limited.since),
+          says: `Its pods are too busy, and its autoscaler may not go beyond ${most}`,
+          evidence: [{ says: `${load.name} is at ${load.current}; the target is ${load.target}.`, weight: 55 }],
+          next: [
+            {
+              ...{ kind: "edit", says: `This load needs about ${enough} pods:` },
+              paste: `kubectl patch hpa ${name} --namespace ${namespace} --type merge --patch '{"spec":{"maxReplicas":${enough}}}'`,
+            },
+          ],
+        },
+      ];
+    }),
+};
+
+const targetMissing: Cause = {
+  ...{ slug: "autoscaler-without-target", layer: "workload", isRisk: true },
+  means: "An autoscaler is for a workload that does not exist.",
+  shownBy: "The autoscaler's condition AbleToScale.",
+  mend: "Correct its scaleTargetRef, or delete it.",
+  find: (world) =>
+    world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
+      const able = conditionIn(autoscaler, "AbleToScale");
+      if (able?.isFalse !== true || able.reason !== "FailedGetScale" || !/not found/.test(able.message)) return [];
+      const { kind, name } = scaledBy(autoscaler);
+      return [
+        {
+          ...{ object: nameOf(autoscaler), since: able.since, harmed: [nameOf(autoscaler)], next: [] },
+          says: `The autoscaler ${nameOf(autoscaler).name} is for the ${kind} ${name}, which does not exist`,
+          evidence: [{ says: able.message, weight: 40 }],
+        },
+      ];
+    }),
+};
+
+export const autoscalerCauses: readonly Cause[] = [blind, needsRequests, atMaximum, targetMissing];
+
+/** The metric that is furthest above its target; null where all are within the autoscaler's tolerance of 10 %. */
+function loadOf(autoscaler: KubeObject) {
+  const loads = listAt(autoscaler, "spec", "metrics").flatMap((metric, index) => {
+    const type = textAt(metric, "type");
+    const part = `${type.charAt(0).toLowerCase()}${type.slice(1)}`;
+    const target = mapAt(metric, part, "target");
+    const current = mapAt(autoscaler, "status", "currentMetrics", index, part, "current");
+    const field = ["averageUtilization", "averageValue", "value"].find((one) => one in target && one in current);
+    if (field === undefined) return [];
+    const [now, wanted] = [amount(current[field]), amount(target[field])];
+    const name = textAt(metric, part, "name") || textAt(metric, part, "metric", "name") || part;
+    const unit = field === "averageUtilization" ? " %" : "";
+    if (wanted <= 0 || now / wanted <= 1.1) return [];
+    return [{ name, ratio: now / wanted, current: `${current[field]}${unit}`, target: `${target[field]}${unit}` }];
+  });
+  return loads.toSorted((a, b) => b.ratio - a.ratio)[0] ?? null;
+}
+
+const amount = (value: unknown): number => (typeof value === "number" ? value : (quantity(String(value)) ?? 0));

@@ -1,0 +1,184 @@
+// PersistentVolumeClaims that have no volume.
+import { at, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isWanted, namedIn } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import type { Next } from "../finding.ts";
+import { type Named, nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+import { momentAt } from "../times.ts";
+import { lastSeen, type World } from "../world.ts";
+
+/** Making a volume takes most providers less. */
+const makingMs = 2 * 60_000;
+
+/** Provisioners try again more and more seldom, but at least as often. */
+const againMs = 10 * 60_000;
+
+const claimsOf = (pod: KubeObject): readonly string[] =>
+  listAt(pod, "spec", "volumes")
+    .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
+    .filter((name) => name !== "");
+
+/** Pods that can't run for want of the claim. */
+export const usersOf = (world: World, claim: Named): readonly Named[] =>
+  world
+    .all("Pod")
+    .filter((pod) => isWanted(pod) && !isReady(pod) && textAt(pod, "metadata", "namespace") === claim.namespace)
+    .filter((pod) => claimsOf(pod).includes(claim.name))
+    .map(nameOf);
+
+const noClass = /storageclass\S* "[^"]*" not found/;
+
+interface Unbound {
+  readonly why: "class" | "provisioner" | "lost";
+  readonly said: string;
+  readonly weight: number;
+  readonly since?: number | null;
+}
+
+/** The words of pkg/controller/volume/persistentvolume/pv_controller.go and of external provisioners. */
+function unbound(world: World, claim: KubeObject): Unbound | null {
+  const phase = textAt(claim, "status", "phase");
+  const told = world.events(nameOf(claim)).map((event) => ({
+    reason: textAt(event, "reason"),
+    message: textAt(event, "message"),
+    at: lastSeen(event),
+  }));
+  const lost = told.find(({ reason }) => reason === "ClaimLost");
+  if (phase === "Lost")
+    return { why: "lost", said: lost?.message ?? "The claim's phase is Lost.", weight: 95, since: lost?.at ?? null };
+  if (phase !== "Pending" || textAt(claim, "metadata", "deletionTimestamp") !== "") return null;
+  const name = textAt(claim, "spec", "storageClassName");
+  const storageClass: Named = { kind: "StorageClass", namespace: "", name };
+  if (name !== "" && world.isAbsent(storageClass))
+    return { why: "class", said: `StorageClass ${name} was looked for and is not there.`, weight: 95 };
+  // The class may have come after the claim.
+  const current = world.get(storageClass) === undefined ? told : told.filter(({ message }) => !noClass.test(message));
+  // Between two tries the claim waits, and the controllers say so; what failed just now still counts.
+  const last =
+    current.find(({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < againMs) ??
+    current[0];
+  if (last === undefined || !/^(ProvisioningFailed|FailedBinding|ExternalProvisioning)$/.test(last.reason)) return null;
+  if (noClass.test(last.message) || /no storage class is set/.test(last.message))
+    return { why: "class", said: last.message, weight: 90 };
+  const created = momentAt(claim, "metadata", "creationTimestamp") ?? 0;
+  if (world.at - created <= makingMs) return null;
+  return { why: "provisioner", said: last.message, weight: last.reason === "ExternalProvisioning" ? 70 : 90 };
+}
+
+const claimCause = (
+  why: Unbound["why"],
+  words: Pick<Cause, "slug" | "means" | "mend">,
+  says: (claim: KubeObject) => string,
+  next: (claim: KubeObject) => readonly Next[],
+): Cause => ({
+  ...words,
+  layer: "storage",
+  shownBy: "The claim's phase, and Kubernetes' events about it.",
+  find: (world) =>
+    world.all("PersistentVolumeClaim").flatMap((claim) => {
+      const found = unbound(world, claim);
+      if (found?.why !== why) return [];
+      const object = nameOf(claim);
+      return [
+        {
+          object,
+          since: found.since === undefined ? momentAt(claim, "metadata", "creationTimestamp") : found.since,
+          harmed: [...usersOf(world, object), object],
+          says: says(claim),
+          evidence: [{ says: found.said, weight: found.weight }],
+          next: next(claim),
+        },
+      ];
+    }),
+});
+
+const nameIn = (claim: KubeObject): string => textAt(claim, "metadata", "name");
+const classIn = (claim: KubeObject): string => textAt(claim, "spec", "storageClassName");
+const events = (claim: KubeObject): readonly Next[] => [
+  { kind: "run", label: "Events", verb: "events", on: nameOf(claim) },
+];
+
+const missing: Cause = {
+  slug: "volume-claim-missing",
+  layer: "storage",
+  means: "Pods name a PersistentVolumeClaim that does not exist.",
+  shownBy: "The scheduler names the claim, and it is not in the cluster.",
+  mend: "Create the claim, or correct its name in the pod template.",
+  find: (world) => {
+    const named = world
+      .all("Pod")
+      .flatMap((pod) => claimsOf(pod).map((name) => namedIn(pod, "PersistentVolumeClaim", name)));
+    return [...new Map(named.map((one) => [`${one.namespace}/${one.name}`, one])).values()].flatMap((object) => {
+      const harmed = usersOf(world, object);
+      const first = harmed.map((pod) => world.get(pod)).find((pod) => pod !== undefined);
+      if (!world.isAbsent(object) || first === undefined) return [];
+      return [
+        {
+          ...{ object, harmed, since: momentAt(first, "metadata", "creationTimestamp") },
+          says: `the PersistentVolumeClaim ${object.name} does not exist`,
+          evidence: [{ says: "It was looked for and is not there.", weight: 95 }],
+          next: [
+            {
+              kind: "edit",
+              says: `Create the PersistentVolumeClaim ${object.name}, or correct the name in the pod template.`,
+            },
+          ],
+        },
+      ];
+    });
+  },
+};
+
+export const claims: readonly Cause[] = [
+  missing,
+  claimCause(
+    "class",
+    {
+      slug: "storage-class-missing",
+      means:
+        "A volume can't be made, because its StorageClass does not exist, or none is named and none is the default.",
+      mend: "Name one that exists: a claim's class can't be changed, so make the claim again.",
+    },
+    (claim) =>
+      classIn(claim) === ""
+        ? `the volume ${nameIn(claim)} can't be made: no StorageClass is set`
+        : `the volume ${nameIn(claim)} can't be made: there is no StorageClass ${classIn(claim)}`,
+    (claim) => [
+      {
+        kind: "edit",
+        says:
+          classIn(claim) === ""
+            ? `Mark a StorageClass as the default, or make the claim ${nameIn(claim)} again with one of these:`
+            : `Create the StorageClass ${classIn(claim)}, or make the claim ${nameIn(claim)} again with one of these:`,
+        paste: "kubectl get storageclass",
+      },
+    ],
+  ),
+  claimCause(
+    "provisioner",
+    {
+      slug: "volume-not-provisioned",
+      means: "The storage system does not make a volume that a claim asks for.",
+      mend: "Read the storage system's words, and see whether its provisioner runs: often a limit, a right or a zone.",
+    },
+    (claim) => `the volume ${nameIn(claim)} is not made by the storage system`,
+    events,
+  ),
+  claimCause(
+    "lost",
+    {
+      slug: "volume-lost",
+      means: "A claim's PersistentVolume was deleted, and with it perhaps the data.",
+      mend: "Look for the disk at the storage provider before anything else; restore from a backup if it is gone.",
+    },
+    (claim) => `the volume of ${nameIn(claim)} is lost`,
+    (claim) => [
+      {
+        kind: "edit",
+        says: `Look for the disk of ${at(claim, "spec", "volumeName") ?? nameIn(claim)} at the storage provider, then restore from a backup.`,
+      },
+    ],
+  ),
+];

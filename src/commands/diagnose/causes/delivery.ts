@@ -1,0 +1,77 @@
+// Tools that make Secrets and did not: what needs them waits.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { conditionIn } from "../conditions.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
+import type { World } from "../world.ts";
+
+/** Issuing and fetching take some minutes. Since when they fail tells nothing: each try sets it anew. */
+const usualMs = 5 * 60_000;
+
+const secretOf = (object: KubeObject, name: string): Named => ({ ...nameOf(object), kind: "Secret", name });
+
+function notReady(world: World, object: KubeObject) {
+  const ready = conditionIn(object, "Ready");
+  return ready?.isFalse !== true || (ready.since !== null && world.at - ready.since < usualMs) ? null : ready;
+}
+
+const notIssued: Cause = {
+  ...{ slug: "certificate-not-issued", layer: "delivery" },
+  means: "An issuer gives cert-manager no certificate, so the Secret for it is missing or has an expired one.",
+  shownBy: "The Certificate's conditions, in the issuer's words.",
+  mend: "Look at its CertificateRequest, Order and Challenge.",
+  find: (world) =>
+    world.all("Certificate").flatMap((certificate) => {
+      const ready = notReady(world, certificate);
+      const secret = secretOf(certificate, textAt(certificate, "spec", "secretName"));
+      const held = world.certificate(secret);
+      // While the old one is valid nobody notices.
+      if (ready === null || (held !== undefined && held.notAfter > world.at)) return [];
+      const hosts = listAt(certificate, "spec", "dnsNames").slice(0, 3);
+      const issuing = conditionIn(certificate, "Issuing");
+      const said = issuing?.reason === "Failed" ? issuing.message : ready.message;
+      const { namespace, name } = nameOf(certificate);
+      return [
+        {
+          ...{ object: nameOf(certificate), since: null, harmed: [secret] },
+          says: `cert-manager gets no certificate for ${hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ")}`,
+          evidence: [{ says: said, weight: 90 }],
+          next: [
+            {
+              ...{ kind: "edit", says: "To see where it is stuck:" },
+              paste: `kubectl describe certificaterequest,order,challenge --namespace ${namespace}  # of ${name}`,
+            },
+          ],
+        },
+      ];
+    }),
+};
+
+const notSynced: Cause = {
+  ...{ slug: "external-secret-not-synced", layer: "delivery" },
+  means: "External Secrets can't fetch a Secret from where it is kept, so it does not exist in the cluster.",
+  shownBy: "The ExternalSecret's condition Ready.",
+  mend: "See whether the entry exists in the store, and whether the store lets the operator read it.",
+  find: (world) =>
+    world.all("ExternalSecret").flatMap((external) => {
+      const ready = notReady(world, external);
+      const secret = secretOf(external, textAt(external, "spec", "target", "name") || nameOf(external).name);
+      if (ready === null || !world.isAbsent(secret)) return [];
+      const [told] = world.events(nameOf(external)).filter(({ type }) => type === "Warning");
+      const store = textAt(external, "spec", "secretStoreRef", "name");
+      return [
+        {
+          ...{ object: nameOf(external), since: null, harmed: [secret] },
+          says: `The Secret ${secret.name} can't be fetched${store === "" ? "" : ` from the store ${store}`}`,
+          evidence: [
+            { says: `${keyOf(nameOf(external))}: ${ready.message}`, weight: 90 },
+            ...(told === undefined ? [] : [{ says: textAt(told, "message"), weight: 5 }]),
+          ],
+          next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(external) }],
+        },
+      ];
+    }),
+};
+
+export const deliveryCauses: readonly Cause[] = [notIssued, notSynced];

@@ -1,0 +1,120 @@
+// Disruption budgets that allow no eviction.
+import { at, numberAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { selectorMatches } from "../../../kubernetes/selector.ts";
+import { isWanted } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { conditionIn } from "../conditions.ts";
+import { nameOf } from "../named.ts";
+import { templateLabels, type World } from "../world.ts";
+
+const covers = (budget: KubeObject, pod: KubeObject): boolean =>
+  nameOf(budget).namespace === nameOf(pod).namespace && selectorMatches(at(budget, "spec", "selector"), labelsOf(pod));
+
+const allowsNone = (budget: KubeObject): boolean =>
+  numberAt(budget, 0, "status", "disruptionsAllowed") === 0 && numberAt(budget, 0, "status", "expectedPods") > 0;
+
+/** It wants as many pods as there are, so that not even a well workload lets one go. */
+const isTooStrict = (budget: KubeObject): boolean =>
+  allowsNone(budget) &&
+  numberAt(budget, 0, "status", "desiredHealthy") >= numberAt(budget, 0, "status", "expectedPods");
+
+const numbers = (budget: KubeObject): string =>
+  `It wants ${numberAt(budget, 0, "status", "desiredHealthy")} healthy pods, and there are ${numberAt(budget, 0, "status", "currentHealthy")}.`;
+
+const drainBlocked: Cause = {
+  ...{ slug: "drain-blocked", layer: "node" },
+  means: "A node is being drained, and a disruption budget allows no eviction of a pod there. The drain never ends.",
+  shownBy: "A cordoned node whose pods are covered by a budget that allows no disruption.",
+  mend: "Give the workload another pod, or change the budget.",
+  find: (world) =>
+    world.all("Node").flatMap((node) => {
+      const { name } = nameOf(node);
+      // Only whoever asks about the node has all pods on it.
+      const isAsked = world.target?.kind === "Node" && world.target.name === name;
+      if (at(node, "spec", "unschedulable") !== true || !isAsked) return [];
+      const left = world.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
+      const budgets = world.all("PodDisruptionBudget").filter(allowsNone);
+      // Where others stay too, nobody drains the node: it only takes no new pods.
+      if (left.some((pod) => !budgets.some((budget) => covers(budget, pod)))) return [];
+      return budgets.flatMap((budget) => {
+        const held = left.find((pod) => covers(budget, pod));
+        if (held === undefined) return [];
+        const workload = nameOf(world.workload(held));
+        return [
+          {
+            ...{ object: nameOf(budget), since: conditionIn(budget, "DisruptionAllowed")?.since ?? null },
+            // Its pods run; it is the node that can't be emptied.
+            harmed: [nameOf(node)],
+            says: `It can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
+            evidence: [{ says: numbers(budget), weight: 80 }],
+            next: [{ kind: "run" as const, label: "Diagnose it", verb: "diagnose", on: workload }],
+          },
+        ];
+      });
+    }),
+};
+
+/** A drain leaves the pods of DaemonSets and those that the kubelet runs by itself. */
+const isDrained = (pod: KubeObject): boolean =>
+  isWanted(pod) && !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
+
+const tooStrict: Cause = {
+  ...{ slug: "budget-allows-nothing", layer: "workload", isRisk: true },
+  means: "A disruption budget wants as many pods as there are, so no node under them can be drained or upgraded.",
+  shownBy: "The budget's status.",
+  mend: "Let it do without one pod, or run one more.",
+  find: (world) =>
+    world
+      .all("PodDisruptionBudget")
+      .filter(isTooStrict)
+      .map((budget) => ({
+        ...{ object: nameOf(budget), since: null, harmed: workloadsOf(world, budget) },
+        says: `The disruption budget ${nameOf(budget).name} allows no eviction, so the nodes of its pods can't be drained`,
+        evidence: [{ says: numbers(budget), weight: 40 }],
+        next: [
+          {
+            kind: "edit" as const,
+            says: "To allow the eviction of one pod at a time:",
+            paste: `kubectl patch pdb ${nameOf(budget).name} --namespace ${nameOf(budget).namespace} --type merge --patch '{"spec":{"minAvailable":null,"maxUnavailable":1}}'`,
+          },
+        ],
+      })),
+};
+
+const forNothing: Cause = {
+  ...{ slug: "budget-for-nothing", layer: "workload", isRisk: true },
+  means: "A disruption budget's selector matches no pods, so it protects none.",
+  shownBy: "The budget's status and the labels of the workloads that were read.",
+  mend: "Correct its selector, or delete it.",
+  find: (world) =>
+    world.all("PodDisruptionBudget").flatMap((budget) => {
+      // The name tells for whom it was meant; without that nobody misses it.
+      const meant = ["Deployment", "StatefulSet"]
+        .map((kind) => world.get({ ...nameOf(budget), kind }))
+        .find((one) => one !== undefined);
+      const isForNone =
+        conditionIn(budget, "DisruptionAllowed") !== null && numberAt(budget, 0, "status", "expectedPods") === 0;
+      if (!isForNone || meant === undefined || numberAt(meant, 1, "spec", "replicas") === 0) return [];
+      if (selectorMatches(at(budget, "spec", "selector"), templateLabels(meant))) return [];
+      return [
+        {
+          ...{ object: nameOf(budget), since: null, harmed: [nameOf(meant)], next: [] },
+          says: `The disruption budget ${nameOf(budget).name} protects no pod: its selector matches none`,
+          evidence: [{ says: "Its labels are not those of the workload with its name.", weight: 30 }],
+        },
+      ];
+    }),
+};
+
+const workloadsOf = (world: World, budget: KubeObject) =>
+  ["Deployment", "StatefulSet"]
+    .flatMap(world.all)
+    .filter(
+      (one) =>
+        nameOf(one).namespace === nameOf(budget).namespace &&
+        selectorMatches(at(budget, "spec", "selector"), templateLabels(one)),
+    )
+    .map(nameOf);
+
+export const budgetCauses: readonly Cause[] = [drainBlocked, tooStrict, forNothing];

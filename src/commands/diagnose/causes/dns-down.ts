@@ -1,0 +1,41 @@
+// The cluster's own DNS, which nearly everything needs.
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { isWanted } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { changedAt } from "../conditions.ts";
+import { linesOf, unresolved } from "../logged.ts";
+import { nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+
+/** CoreDNS keeps the label of its predecessor. */
+export const dnsLabel = { "k8s-app": "kube-dns" } as const;
+const isDns = (pod: KubeObject): boolean =>
+  nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
+
+export const dnsDown: Cause = {
+  ...{ slug: "dns-down", layer: "control plane" },
+  means: "No pod of the cluster's DNS is ready, so programs find no service by name.",
+  shownBy: "The pods of CoreDNS, and logs of names that can't be resolved.",
+  mend: "Mend CoreDNS.",
+  find: (world) => {
+    const pods = world.all("Pod").filter(isDns);
+    const [first] = pods;
+    if (first === undefined || pods.some(isReady)) return [];
+    const lost = world
+      .all("Pod")
+      .filter((pod) => !isDns(pod) && linesOf(world, pod).some((line) => unresolved.test(line)));
+    const workload = nameOf(world.workload(first));
+    return [
+      {
+        ...{
+          object: workload,
+          since: changedAt(first, "Ready"),
+          harmed: lost.length === 0 ? [workload] : lost.map(nameOf),
+        },
+        says: "Names can't be resolved: the cluster's DNS is down",
+        evidence: [{ says: `None of the ${pods.length} pods of CoreDNS is ready.`, weight: 90 }],
+        next: [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: workload }],
+      },
+    ];
+  },
+};

@@ -1,0 +1,126 @@
+// Pods that a node or their own limits ended as a whole.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, type Group, isShort, onWorkload } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { changedAt } from "../conditions.ts";
+import type { Next } from "../finding.ts";
+import { nameOf } from "../named.ts";
+import { earliest, momentAt } from "../times.ts";
+import { firstSeen, type World } from "../world.ts";
+
+interface Ended {
+  readonly key: string;
+  readonly since: number | null;
+  readonly reason: string;
+  readonly said: string;
+}
+
+/** A pod that ended once and has a successor is no trouble any more. */
+const recentMs = 15 * 60_000;
+const oftenMs = 60 * 60_000;
+const dayMs = 24 * oftenMs;
+
+function endedOf(world: World, pod: KubeObject): Ended | null {
+  const reason = textAt(pod, "status", "reason");
+  if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
+  const told = world.events(nameOf(pod)).filter((event) => textAt(event, "reason") === reason);
+  const since =
+    earliest(told.map(firstSeen)) ??
+    changedAt(pod, "DisruptionTarget") ??
+    changedAt(pod, "Ready") ??
+    momentAt(pod, "status", "startTime") ??
+    momentAt(pod, "metadata", "creationTimestamp");
+  const said = textAt(pod, "status", "message").trim() || reason;
+  return reason === "" || since === null ? null : { key: "", since, reason, said };
+}
+
+/** Nothing replaces a pod that stands alone; of others it matters while pods are missing, or when it happens again and again. */
+function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean {
+  const age = world.at - (sign.since ?? 0);
+  const kind = textAt(workload, "kind");
+  if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(kind)) return age < dayMs;
+  return isShort(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
+}
+
+type Words = Pick<Cause, "slug" | "means" | "mend"> & {
+  readonly isIt: (ended: Ended) => boolean;
+  readonly says: (ended: Ended, node: string) => string;
+  readonly next?: (group: Group<Ended>) => readonly Next[];
+};
+
+const ended = ({ isIt, says, next, ...words }: Words): Cause => ({
+  ...words,
+  layer: "pod",
+  shownBy: "The reason and the message in the status of failed pods.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const found = endedOf(world, pod);
+      return found !== null && isIt(found) ? { ...found, key: says(found, "") } : null;
+    })
+      .filter((group) => matters(world, group))
+      .map((group) => {
+        const { pods, sign, workload } = group;
+        const node = textAt(pods[0], "spec", "nodeName") || "its node";
+        return {
+          ...onWorkload(group),
+          says: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${says(sign, node)}`,
+          evidence: [{ says: sign.said, weight: 85 }],
+          next: next?.(group) ?? [{ kind: "run", label: "Events", verb: "events", on: nameOf(workload) }],
+        };
+      }),
+});
+
+/** `The node was low on resource: memory. Threshold quantity: …` */
+const low = /low on resource: ([\w-]+(?:\.[\w-]+)*)/;
+
+export const failedPods: readonly Cause[] = [
+  ended({
+    slug: "disk-limit-exceeded",
+    means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",
+    mend: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
+    isIt: ({ reason, said }) => reason === "Evicted" && /exceed(s|ed)\b.*\blimit/.test(said),
+    says: () => "evicted for exceeding the disk limit",
+    next: () => [
+      { kind: "edit", says: "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less." },
+    ],
+  }),
+  ended({
+    slug: "evicted",
+    means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
+    mend: "Set requests to what the pods use, so that they get nodes with room.",
+    isIt: ({ reason, said }) => reason === "Evicted" && !/exceed(s|ed)\b.*\blimit/.test(said),
+    says: ({ said }, node) =>
+      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(said)?.[1] ?? "resources"}`,
+    next: ({ sign }) => {
+      const what = low.exec(sign.said)?.[1] ?? "memory";
+      return [{ kind: "edit", says: `Set resources.requests.${what} to what the pods use.` }];
+    },
+  }),
+  ended({
+    slug: "pod-deadline-exceeded",
+    means: "Pods ran longer than their activeDeadlineSeconds, and the kubelet ended them.",
+    mend: "Raise activeDeadlineSeconds, or see why the work takes longer.",
+    isIt: ({ reason }) => reason === "DeadlineExceeded",
+    says: () => "ended after activeDeadlineSeconds",
+    next: () => [{ kind: "edit", says: "Raise activeDeadlineSeconds, or see why the work takes longer." }],
+  }),
+  ended({
+    slug: "node-shut-down",
+    means: "A node shut down and ended its pods, and they have no successors yet.",
+    mend: "Wait for the successors, or start pods again that no controller looks after.",
+    isIt: ({ reason }) => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason),
+    says: (_, node) => `ended: ${node || "the node"} shut down or was lost`,
+  }),
+  ended({
+    slug: "kubelet-refuses-pods",
+    means:
+      "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
+    mend: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
+    isIt: ({ reason }) =>
+      /^OutOf|^Unexpected|^Insufficient|^(NodeAffinity|NodePorts|TopologyAffinityError|AppArmor|Sysctl\w*|PodOS\w*|InvalidNodeInfo|UnknownReason)$/.test(
+        reason,
+      ),
+    says: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
+  }),
+];

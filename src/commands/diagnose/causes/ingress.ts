@@ -1,0 +1,152 @@
+// Ingresses that can't lead people to where they want.
+import { at, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { nearest } from "../../../core/text/nearest.ts";
+import { areTogether, reachedBy } from "../behind.ts";
+import type { Cause } from "../cause.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import { backendsOf, type World } from "../world.ts";
+
+const missingService: Cause = {
+  ...{ slug: "ingress-service-missing", layer: "network", comesFrom: [] },
+  means: "An ingress leads to a service that does not exist. People get an error 503.",
+  shownBy: "The ingress names the service, and it was looked for.",
+  mend: "Correct the name in the ingress, or create the service.",
+  find: (world) =>
+    world.all("Ingress").flatMap((ingress) => {
+      const { namespace, name } = nameOf(ingress);
+      return backendsOf(ingress)
+        .map((service): Named => ({ kind: "Service", namespace, name: service }))
+        .filter(world.isAbsent)
+        .map((service) => ({
+          ...{ object: nameOf(ingress), since: null, harmed: [nameOf(ingress), ...meantBy(world, service)] },
+          says: `The ingress ${name} leads to the service ${service.name}, which does not exist`,
+          evidence: [{ says: `The service ${service.name} was looked for in ${namespace}.`, weight: 90 }],
+          next: [{ kind: "edit", says: `Correct the service's name in the ingress ${name}, or create it.` }],
+        }));
+    }),
+};
+
+/** Workloads of nearly this name that no ingress leads to: others have nothing to do with it. */
+function meantBy(world: World, service: Named): readonly Named[] {
+  const reached = new Set(world.all("Ingress").flatMap((ingress) => reachedBy(world, ingress).map(keyOf)));
+  return ["Deployment", "StatefulSet"]
+    .flatMap(world.all)
+    .map(nameOf)
+    .filter((one) => one.namespace === service.namespace && !reached.has(keyOf(one)))
+    .filter((one) => nearest(service.name, [one.name]).length > 0);
+}
+
+const missingPort: Cause = {
+  ...{ slug: "ingress-port-missing", layer: "network", comesFrom: [] },
+  means: "An ingress leads to a port that its service does not have. People get an error 503.",
+  shownBy: "The ports of the ingress and of the service.",
+  mend: "Correct the port in the ingress.",
+  find: (world) =>
+    world.all("Ingress").flatMap((ingress) =>
+      backends(ingress).flatMap(({ service, port }) => {
+        const found = world.get({ ...nameOf(ingress), kind: "Service", name: service });
+        const ports = listAt(found, "spec", "ports");
+        const isThere = ports.some((one) => [at(one, "port"), at(one, "name")].includes(port));
+        // What leads out of the cluster needs no ports.
+        if (found === undefined || port === undefined || isThere || ports.length === 0) return [];
+        const has = ports.map((one) => [at(one, "port"), at(one, "name")].filter((word) => word).join(" "));
+        return [
+          {
+            ...{ object: nameOf(ingress), since: null, harmed: reachedBy(world, ingress, [service]) },
+            says: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${has.join(", ")}`,
+            evidence: [{ says: `The service ${service} has no port ${port}.`, weight: 90 }],
+            next: [{ kind: "edit" as const, says: `Correct the port in the ingress ${nameOf(ingress).name}.` }],
+          },
+        ];
+      }),
+    ),
+};
+
+const backends = (ingress: KubeObject) =>
+  [at(ingress, "spec", "defaultBackend"), ...pathsOf(ingress).map(({ backend }) => backend)].flatMap((backend) => {
+    const service = textAt(backend, "service", "name");
+    const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name");
+    return service === "" ? [] : [{ service, port }];
+  });
+
+const pathsOf = (ingress: KubeObject) =>
+  listAt(ingress, "spec", "rules").flatMap((rule) =>
+    listAt(rule, "http", "paths").map((path) => ({
+      address: `${textAt(rule, "host")}${textAt(path, "path") || "/"}`,
+      type: textAt(path, "pathType"),
+      backend: at(path, "backend"),
+    })),
+  );
+
+const unknownClass: Cause = {
+  ...{ slug: "ingress-class-unknown", layer: "network", comesFrom: [] },
+  means: "An ingress is of a class that the cluster does not have, so no controller serves it.",
+  shownBy: "The ingress names the class, and it was looked for.",
+  mend: "Correct ingressClassName.",
+  find: (world) =>
+    world.all("Ingress").flatMap((ingress) => {
+      const name = textAt(ingress, "spec", "ingressClassName");
+      const isServed = listAt(ingress, "status", "loadBalancer", "ingress").length > 0;
+      if (name === "" || isServed || !world.isAbsent({ kind: "IngressClass", namespace: "", name })) return [];
+      return [
+        {
+          ...{ object: nameOf(ingress), since: null, harmed: reachedBy(world, ingress) },
+          says: `Nobody serves the ingress ${nameOf(ingress).name}: its class ${name} does not exist`,
+          evidence: [{ says: `The IngressClass ${name} was looked for.`, weight: 90 }],
+          next: [{ kind: "edit", says: "To see which there are:", paste: "kubectl get ingressclass" }],
+        },
+      ];
+    }),
+};
+
+const claimedTwice: Cause = {
+  ...{ slug: "ingresses-collide", layer: "network", comesFrom: [] },
+  means:
+    "Two ingresses claim the same host and path for different services. Controllers serve one of them, often the older.",
+  shownBy: "The rules of both.",
+  mend: "Take the path out of one of them.",
+  find: (world) =>
+    world.all("Ingress").flatMap((ingress) => {
+      const rival = claims(ingress).flatMap((claim) => {
+        const older = world.all("Ingress").find((other) => isOlder(other, ingress) && claimsToo(other, claim, ingress));
+        return older === undefined ? [] : [{ older, claim }];
+      })[0];
+      if (rival === undefined) return [];
+      const { older, claim } = rival;
+      return [
+        {
+          ...{ object: nameOf(ingress), since: momentAt(ingress, "metadata", "creationTimestamp") },
+          harmed: reachedBy(world, ingress, [textAt(claim.backend, "service", "name")]),
+          says: `${claim.address} is claimed by two ingresses: ${nameOf(older).name} and ${nameOf(ingress).name}`,
+          evidence: [
+            { says: `${nameOf(older).name} is older, and leads it to ${serviceIn(older, claim.address)}.`, weight: 70 },
+          ],
+          next: [{ kind: "edit", says: `Take ${claim.address} out of one of them.` }],
+        },
+      ];
+    }),
+};
+
+type Claim = ReturnType<typeof pathsOf>[number];
+
+/** A canary shares its host and path on purpose. */
+const claims = (ingress: KubeObject): readonly Claim[] =>
+  at(ingress, "metadata", "annotations", "nginx.ingress.kubernetes.io/canary") === "true" ? [] : pathsOf(ingress);
+
+const serviceIn = (ingress: KubeObject, address: string): string =>
+  textAt(pathsOf(ingress).find((one) => one.address === address)?.backend, "service", "name");
+
+const claimsToo = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
+  areTogether(other, ingress) &&
+  textAt(other, "spec", "ingressClassName") === textAt(ingress, "spec", "ingressClassName") &&
+  claims(other).some((one) => one.address === address && one.type === type) &&
+  serviceIn(other, address) !== textAt(backend, "service", "name");
+
+function isOlder(one: KubeObject, other: KubeObject): boolean {
+  const [a, b] = [one, other].map((ingress) => momentAt(ingress, "metadata", "creationTimestamp") ?? 0);
+  return one !== other && (a === b ? nameOf(one).name < nameOf(other).name : (a ?? 0) < (b ?? 0));
+}
+
+export const ingressCauses: readonly Cause[] = [missingService, missingPort, unknownClass, claimedTwice];

@@ -1,0 +1,147 @@
+// Jobs that gave up, and CronJobs that start none.
+
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { conditionOf, isTrue } from "../conditions.ts";
+import { keyOf, nameOf } from "../named.ts";
+import { isLongOver } from "../over.ts";
+import { runAgain } from "../run-again.ts";
+import { earliest, momentAt } from "../times.ts";
+import { firstSeen, lastSeen, timesSeen, type World } from "../world.ts";
+
+const dayMs = 24 * 60 * 60_000;
+const ACTIVE = "JobAlreadyActive";
+
+const jobFails: Cause = {
+  slug: "job-failed",
+  layer: "job",
+  means: "A Job gave up: its pods failed too often, or it ran too long.",
+  shownBy: "The condition Failed in the Job's status.",
+  mend: "Read the log of its last pod, mend the reason, then start the Job again.",
+  find: (world) =>
+    world.all("Job").flatMap((job) => {
+      const failed = conditionOf(job, "Failed");
+      const since = momentAt(failed, "lastTransitionTime") ?? 0;
+      const top = nameOf(world.workload(job));
+      const harmed = keyOf(top) === keyOf(nameOf(job)) ? [top] : [nameOf(job), top];
+      if (textAt(failed, "status") !== "True" || isLongOver(world, job, since)) return [];
+      const pod = world.all("Pod").find((one) => world.controller(one) === job);
+      const next = { kind: "run" as const, verb: pod === undefined ? "events" : "logs", on: nameOf(pod ?? job) };
+      return [
+        {
+          ...{ object: nameOf(job), since, harmed },
+          says: `the Job ${nameOf(job).name} ${whyIn(job, textAt(failed, "reason"))}`,
+          evidence: [{ says: `${textAt(failed, "message") || textAt(failed, "reason")}.`, weight: 80 }],
+          next: [{ ...next, label: pod === undefined ? "Events" : "Log" }, ...runAgain(world, world.workload(job))],
+        },
+      ];
+    }),
+};
+
+/** https://pkg.go.dev/k8s.io/api/batch/v1#pkg-constants */
+function whyIn(job: KubeObject, reason: string): string {
+  const failures = numberAt(job, 0, "status", "failed");
+  switch (reason) {
+    case "BackoffLimitExceeded":
+      return failures > 1 ? `failed: its pods failed ${failures} times` : "failed: its pod failed";
+    case "DeadlineExceeded":
+      return `failed: it ran longer than ${numberAt(job, 0, "spec", "activeDeadlineSeconds")} s`;
+    case "PodFailurePolicy":
+      return "failed: its podFailurePolicy allows no new try";
+    case "FailedIndexes":
+    case "MaxFailedIndexesExceeded":
+      return `failed for the indexes ${textAt(job, "status", "failedIndexes")}`;
+    default:
+      return "failed";
+  }
+}
+
+type CronWords = Pick<Cause, "slug" | "means" | "shownBy" | "mend"> & {
+  readonly reasons: readonly string[];
+  /** One run that is left out is no trouble. */
+  readonly atLeast: number;
+  readonly says: (cron: KubeObject) => string;
+  readonly edit: string;
+  readonly still: (world: World, cron: KubeObject, event: KubeObject) => boolean;
+};
+
+/** What the CronJob controller says: pkg/controller/cronjob/cronjob_controllerv2.go. */
+const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronWords): Cause => ({
+  ...words,
+  layer: "workload",
+  find: (world) =>
+    world.all("CronJob").flatMap((cron) => {
+      const event = world.events(nameOf(cron)).find((one) => reasons.includes(textAt(one, "reason")));
+      if (event === undefined || timesSeen(event) < atLeast || at(cron, "spec", "suspend") === true) return [];
+      if (world.at - lastSeen(event) > dayMs || !still(world, cron, event)) return [];
+      const active = activeOf(world, cron);
+      return [
+        {
+          // Events of a run that hangs for days are gone by then.
+          since: earliest([
+            firstSeen(event),
+            reasons.includes(ACTIVE) ? momentAt(active, "status", "startTime") : null,
+          ]),
+          ...{ object: nameOf(cron), harmed: [nameOf(cron)] },
+          says: says(cron),
+          evidence: [{ says: `${textAt(event, "message")}.`, weight: 85 }],
+          next: [
+            ...(active === undefined || !reasons.includes(ACTIVE)
+              ? []
+              : [{ kind: "run" as const, label: `Delete ${nameOf(active).name}`, verb: "delete", on: nameOf(active) }]),
+            { kind: "edit" as const, says: edit },
+          ],
+        },
+      ];
+    }),
+});
+
+const activeOf = (world: World, cron: KubeObject): KubeObject | undefined => {
+  const namespace = textAt(cron, "metadata", "namespace");
+  return listAt(cron, "status", "active")
+    .map((one) => world.get({ kind: "Job", namespace, name: textAt(one, "name") }))
+    .find((job) => job !== undefined && !isTrue(job, "Complete") && !isTrue(job, "Failed"));
+};
+
+const isStartedSince = (cron: KubeObject, event: KubeObject): boolean =>
+  (momentAt(cron, "status", "lastScheduleTime") ?? 0) > lastSeen(event);
+
+export const jobs: readonly Cause[] = [
+  jobFails,
+  cronCause({
+    ...{ slug: "cron-job-still-runs", reasons: [ACTIVE], atLeast: 2 },
+    means: "A CronJob starts no new Job, because an earlier one does not end and concurrencyPolicy is Forbid.",
+    shownBy: "Kubernetes' events JobAlreadyActive, and a Job in status.active.",
+    mend: "See why the Job does not end. Delete it, and set activeDeadlineSeconds, so that the next can't hang as long.",
+    says: (cron) => `the CronJob ${nameOf(cron).name} starts nothing: its last Job still runs`,
+    edit: "Set spec.jobTemplate.spec.activeDeadlineSeconds, so that no Job can hang as long.",
+    still: (world, cron) => activeOf(world, cron) !== undefined,
+  }),
+  cronCause({
+    ...{
+      slug: "cron-schedule-missed",
+      reasons: ["MissSchedule", "TooManyMissedTimes", "FailedNeedsStart"],
+      atLeast: 1,
+    },
+    means: "A CronJob did not start its Job in time.",
+    shownBy: "Kubernetes' events MissSchedule or TooManyMissedTimes, and no start since.",
+    mend: "See whether the control plane was down or overloaded, and whether startingDeadlineSeconds is too short.",
+    says: (cron) => `the CronJob ${nameOf(cron).name} missed its time`,
+    edit: "Start a Job by hand if the run is needed, and raise spec.startingDeadlineSeconds.",
+    still: (_, cron, event) => !isStartedSince(cron, event),
+  }),
+  cronCause({
+    slug: "cron-schedule-invalid",
+    ...{
+      reasons: ["UnparseableSchedule", "UnParseableCronJobSchedule", "InvalidSchedule", "UnknownTimeZone"],
+      atLeast: 1,
+    },
+    means: "A CronJob starts nothing, because Kubernetes can't read its schedule or its time zone.",
+    shownBy: "Kubernetes' events UnparseableSchedule, InvalidSchedule or UnknownTimeZone.",
+    mend: "Correct spec.schedule or spec.timeZone.",
+    says: (cron) => `the CronJob ${nameOf(cron).name} never starts: its schedule or time zone is invalid`,
+    edit: "Correct spec.schedule or spec.timeZone.",
+    still: (_, cron, event) => !isStartedSince(cron, event),
+  }),
+];

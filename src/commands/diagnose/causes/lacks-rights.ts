@@ -1,0 +1,74 @@
+// A program that asks the API server for something and may not have it.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { containersOf, isFailing } from "../containers.ts";
+import { reasonIn } from "../log-reason.ts";
+import { nameOf } from "../named.ts";
+import { releaseBehind, rollBack } from "../release.ts";
+import type { World } from "../world.ts";
+
+/** Source: k8s.io/apiserver pkg/endpoints/handlers/responsewriters/errors.go */
+const refusal =
+  /is forbidden: User "system:serviceaccount:([^:"\s]+):([^"\s]+)" cannot (\S+) resource "([^"\s]+)" in API group "([^"\s]*)"(?: in the namespace "([^"\s]+)")?/;
+
+interface Right {
+  readonly account: string;
+  readonly verb: string;
+  readonly resource: string;
+  /** "" for the whole cluster. */
+  readonly namespace: string;
+}
+
+function rightIn(log: string): Right | null {
+  // What a program goes on after is not why it ends.
+  if (!reasonIn(log).includes("is forbidden")) return null;
+  const found = [...log.replaceAll('\\"', '"').matchAll(new RegExp(refusal, "g"))].at(-1);
+  if (found === undefined) return null;
+  const [, home = "", account = "", verb = "", resource = "", group = "", namespace = ""] = found;
+  return { account: `${home}:${account}`, verb, resource: group === "" ? resource : `${resource}.${group}`, namespace };
+}
+
+function signOf(world: World, pod: KubeObject) {
+  const failing = isWanted(pod) ? containersOf(pod).filter((one) => isFailing(one, world.at)) : [];
+  const right = failing.map(({ name }) => rightIn(world.log(pod, name))).find((one) => one !== null);
+  const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
+  // A log may name any account: nobody is told to give rights to another one.
+  if (right?.account !== own) return null;
+  return { ...right, key: Object.values(right).join(" "), since: troubledSince(world, pod, ["BackOff"]) };
+}
+
+export const lacksRights: Cause = {
+  ...{ slug: "lacks-rights", layer: "configuration" },
+  means: "A program asks the API server for something that its service account may not do, and ends.",
+  shownBy: "The API server's refusal in the container's log.",
+  mend: "Give the service account the right, or another service account to the pods.",
+  find: (world) =>
+    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+      const { account, verb, resource, namespace } = group.sign;
+      const release = releaseBehind(world, group);
+      const where = namespace === "" ? "in the whole cluster" : `in ${namespace}`;
+      return {
+        ...onWorkload(group),
+        says: `${countOf(world, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
+        evidence: [
+          { says: "The API server refuses it in the last lines of the log.", weight: 85 },
+          ...(release?.evidence ?? []),
+        ],
+        next: [
+          ...rollBack(release, group.workload),
+          { kind: "edit", says: "To give it the right:", paste: grant(group.sign) },
+        ],
+      };
+    }),
+};
+
+function grant({ account, verb, resource, namespace }: Right): string {
+  const name = `${account.split(":")[1]}-${verb}-${resource.split(/[./]/)[0]}`;
+  const [kind, place] = namespace === "" ? ["clusterrole", ""] : ["role", ` --namespace ${namespace}`];
+  return [
+    `kubectl create ${kind} ${name} --verb ${verb} --resource ${resource}${place}`,
+    `kubectl create ${kind}binding ${name} --${kind} ${name} --serviceaccount ${account}${place}`,
+  ].join("\n");
+}

@@ -1,0 +1,132 @@
+// A ConfigMap, a Secret or an entry of one that pods need and that is not there.
+import { at, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, countOf, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { timesOf } from "../changed.ts";
+import { containersOf } from "../containers.ts";
+import { nameOf } from "../named.ts";
+import { releaseBehind, rollBack } from "../release.ts";
+import type { World } from "../world.ts";
+
+/** The kubelet's words: k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
+const missingObject =
+  /(configmap|secret) "([^"/]+(?:\/[^"]+)?)" not found|references non-existent (config map|secret)/i;
+const missingKey = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S+)/i;
+
+interface Lacking {
+  readonly kind: "ConfigMap" | "Secret";
+  readonly name: string;
+  /** "" where the whole object is missing. */
+  readonly entry: string;
+}
+
+export function lackingIn(text: string): Lacking | null {
+  const entry = missingKey.exec(text);
+  if (entry !== null) return { kind: kindOf(entry[2]), name: entry[4] ?? "", entry: entry[1] ?? "" };
+  const object = missingObject.exec(text);
+  if (object?.[2] === undefined) return null;
+  return { kind: kindOf(object[1]), name: object[2].split("/").at(-1) ?? "", entry: "" };
+}
+
+const kindOf = (word = ""): Lacking["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
+
+function signOf(world: World, pod: KubeObject) {
+  if (!isWanted(pod)) return null;
+  const waits = containersOf(pod).filter(({ waits }) =>
+    ["CreateContainerConfigError", "ContainerCreating", "PodInitializing"].includes(waits),
+  );
+  if (waits.length === 0) return null;
+  const told = world
+    .events(nameOf(pod))
+    .filter((event) => ["Failed", "FailedMount"].includes(textAt(event, "reason")))
+    .map((event) => textAt(event, "message"));
+  for (const said of [...waits.map(({ waitsBecause }) => waitsBecause), ...told]) {
+    const lacking = lackingIn(said);
+    if (lacking === null) continue;
+    // It may have come since: then the next try succeeds.
+    const there = world.get(namedIn(pod, lacking.kind, lacking.name));
+    if (there !== undefined && (lacking.entry === "" || hasEntry(there, lacking.entry))) continue;
+    const since = troubledSince(world, pod, ["Failed", "FailedMount"]);
+    return { key: `${lacking.kind} ${lacking.name} ${lacking.entry}`, since, said, lacking };
+  }
+  return null;
+}
+
+const hasEntry = (object: KubeObject, entry: string): boolean =>
+  ["data", "binaryData"].some((part) => at(object, part, entry) !== undefined);
+
+const settingsCause = (
+  words: Pick<Cause, "slug" | "means" | "mend">,
+  wanted: (lacking: Lacking) => boolean,
+): Cause => ({
+  ...words,
+  layer: "configuration",
+  shownBy: "The kubelet names what it misses, and it is not in the cluster.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const sign = signOf(world, pod);
+      return sign !== null && wanted(sign.lacking) ? sign : null;
+    }).map((group) => {
+      const { lacking, said } = group.sign;
+      const object = namedIn(group.workload, lacking.kind, lacking.name);
+      const there = world.get(object);
+      const release = releaseBehind(world, group);
+      const what = `${lacking.kind} ${lacking.name}`;
+      return {
+        ...onWorkload(group),
+        object,
+        says:
+          lacking.entry === ""
+            ? `${countOf(world, group)} can't start: the ${what} does not exist`
+            : `${countOf(world, group)} can't start: the ${what} has no entry ${lacking.entry}`,
+        evidence: [
+          { says: said, weight: 75 },
+          ...(there === undefined && !world.isAbsent(object)
+            ? []
+            : [
+                {
+                  says:
+                    there === undefined
+                      ? `${what} was looked for and is not there.`
+                      : `${what} is there, without this entry.`,
+                  weight: 20,
+                },
+              ]),
+          ...(there === undefined ? [] : timesOf(there, group.since)),
+          ...(release?.evidence ?? []),
+        ],
+        next: [
+          ...rollBack(release, group.workload),
+          { kind: "edit", says: lacking.entry === "" ? `Create the ${what}.` : `Add ${lacking.entry} to the ${what}.` },
+        ],
+      };
+    }),
+});
+
+export const missingSettings: readonly Cause[] = [
+  settingsCause(
+    {
+      slug: "missing-configmap",
+      means: "Pods need a ConfigMap that does not exist.",
+      mend: "Create it, or roll back the release that asks for it.",
+    },
+    ({ kind, entry }) => kind === "ConfigMap" && entry === "",
+  ),
+  settingsCause(
+    {
+      slug: "missing-secret",
+      means: "Pods need a Secret that does not exist.",
+      mend: "Create it, or see why the tool that should make it did not.",
+    },
+    ({ kind, entry }) => kind === "Secret" && entry === "",
+  ),
+  settingsCause(
+    {
+      slug: "missing-entry",
+      means: "Pods need an entry of a ConfigMap or Secret that is not in it.",
+      mend: "Put the entry back, or roll back the release that asks for it.",
+    },
+    ({ entry }) => entry !== "",
+  ),
+];

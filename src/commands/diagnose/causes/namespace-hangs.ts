@@ -1,0 +1,66 @@
+// A namespace that was deleted and does not go.
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { conditionIn } from "../conditions.ts";
+import type { Evidence, Next } from "../finding.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+
+/** Deleting what is in it takes a while. */
+const usualMs = 5 * 60_000;
+
+/** Source: k8s.io/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go */
+const signs = [
+  "NamespaceDeletionDiscoveryFailure",
+  "NamespaceDeletionGroupVersionParsingFailure",
+  "NamespaceDeletionContentFailure",
+  "NamespaceFinalizersRemaining",
+  "NamespaceContentRemaining",
+] as const;
+
+export const namespaceHangs: Cause = {
+  ...{ slug: "namespace-hangs", layer: "namespace" },
+  means: "A namespace is being deleted and can't end, because something in it stays. Nothing new can be created in it.",
+  shownBy: "The namespace's conditions, which name what is left and which finalizers hold it.",
+  mend: "Start the controller that owns the finalizer, so that it can clean up.",
+  find: (world) =>
+    world.all("Namespace").flatMap((namespace) => {
+      const since = momentAt(namespace, "metadata", "deletionTimestamp");
+      if (since === null || world.at - since < usualMs) return [];
+      const { name } = nameOf(namespace);
+      const told = signs.flatMap((type) => {
+        const sign = conditionIn(namespace, type);
+        return sign?.isTrue === true ? [sign.message] : [];
+      });
+      const evidence = told.map((says, index): Evidence => ({ says, weight: index === 0 ? 90 : 5 }));
+      const inIt = ["Deployment", "StatefulSet", "DaemonSet"]
+        .flatMap(world.all)
+        .filter((one) => nameOf(one).namespace === name);
+      return [
+        {
+          ...{ object: nameOf(namespace), since, harmed: [nameOf(namespace), ...inIt.map(nameOf)] },
+          says: `The namespace ${name} is being deleted and can't end${leftIn(namespace)}`,
+          evidence: evidence.length > 0 ? evidence : [{ says: "Its deletion began and has not ended.", weight: 70 }],
+          next: look(namespace, name),
+        },
+      ];
+    }),
+};
+
+const leftIn = (namespace: KubeObject): string => {
+  const left = resourcesIn(namespace).map(({ count, resource }) => `${count} ${resource}`);
+  return left.length === 0 ? "" : `: still there: ${left.join(", ")}`;
+};
+
+/** “pods. has 1 resource instances, certificates.cert-manager.io has 2 resource instances”. */
+const resourcesIn = (namespace: KubeObject) =>
+  [
+    ...(conditionIn(namespace, "NamespaceContentRemaining")?.message ?? "").matchAll(/(\S+?)\.? has (\d+) resource/g),
+  ].map(([, resource = "", count = ""]) => ({ resource, count }));
+
+const look = (namespace: KubeObject, name: string): readonly Next[] => {
+  const left = resourcesIn(namespace).map(({ resource }) => resource);
+  return left.length === 0
+    ? []
+    : [{ kind: "edit", says: "To see what is left:", paste: `kubectl get ${left.join(",")} --namespace ${name}` }];
+};

@@ -1,0 +1,39 @@
+// The pods that suffer from a node's trouble.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isShort, isWanted } from "../among-pods.ts";
+import { changedAt, isTrue } from "../conditions.ts";
+import { type Named, nameOf } from "../named.ts";
+import { asksFor, isOfTrouble, untolerated } from "../node-rules.ts";
+import { momentAt } from "../times.ts";
+import { unscheduledOf } from "../unscheduled.ts";
+import type { World } from "../world.ts";
+
+/** Clocks differ, and conditions are written one after the other. */
+const slackMs = 2 * 60_000;
+
+/**
+ * Those that wait for a node and could go there if it were well, and those on it that it ended; with `stops` also those that stopped
+ * being ready with it. What failed before it fails for a reason of its own.
+ */
+export function harmedBy(world: World, node: KubeObject, since: number | null, stops: boolean): readonly Named[] {
+  const name = textAt(node, "metadata", "name");
+  const isSince = (moment: number | null): boolean => moment !== null && moment >= (since ?? 0) - slackMs;
+  return world
+    .all("Pod")
+    .filter((pod) => {
+      if (textAt(pod, "spec", "nodeName") !== name) {
+        const taints = untolerated(pod, node);
+        return (
+          taints.length > 0 && taints.every(isOfTrouble) && asksFor(pod, node) && unscheduledOf(world, pod) !== null
+        );
+      }
+      const changed = changedAt(pod, "Ready");
+      if (textAt(pod, "status", "reason") === "Evicted")
+        return isShort(world.workload(pod)) && isSince(changedAt(pod, "DisruptionTarget") ?? changed);
+      if (!stops) return false;
+      const deleted = momentAt(pod, "metadata", "deletionTimestamp");
+      return deleted === null ? isWanted(pod) && !isTrue(pod, "Ready") && isSince(changed) : world.at > deleted;
+    })
+    .map(nameOf);
+}

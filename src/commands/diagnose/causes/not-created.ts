@@ -1,0 +1,146 @@
+// Pods that have a node and hang before their first container starts.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, countOf, type Group, isWanted, onWorkload } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { changedAt } from "../conditions.ts";
+import { containersOf } from "../containers.ts";
+import type { Next } from "../finding.ts";
+import { nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+import { firstSeen, type World } from "../world.ts";
+import { lackingIn } from "./missing-settings.ts";
+
+/** Volumes are attached and mounted within this, also where the pod before them has just gone. */
+const creatingMs = 2 * 60_000;
+
+/** The kubelet's and the attach/detach controller's reasons for events. */
+const reasons: Readonly<Record<string, "mount" | "attach" | "sandbox">> = {
+  FailedMount: "mount",
+  FailedMapVolume: "mount",
+  FailedAttachVolume: "attach",
+  FailedCreatePodSandBox: "sandbox",
+  NetworkNotReady: "sandbox",
+};
+
+interface Hangs {
+  readonly key: string;
+  readonly since: number | null;
+  readonly said: string;
+  readonly volume: string;
+}
+
+function hangs(world: World, pod: KubeObject): Hangs | null {
+  const waits = containersOf(pod).some(({ waits }) => ["ContainerCreating", "PodInitializing"].includes(waits));
+  if (!isWanted(pod) || !waits || textAt(pod, "spec", "nodeName") === "") return null;
+  // A mount that times out says less than the one that failed before it.
+  const told = world
+    .events(nameOf(pod))
+    .filter((event) => Object.hasOwn(reasons, textAt(event, "reason")))
+    .toSorted((a, b) => Number(isVague(a)) - Number(isVague(b)));
+  const [event] = told;
+  const began = changedAt(pod, "PodScheduled") ?? (event === undefined ? null : firstSeen(event));
+  if (event === undefined || began === null || world.at - began <= creatingMs) return null;
+  const said = textAt(event, "message").trim();
+  // What is missing is a cause of its own.
+  if (lackingIn(said) !== null) return null;
+  const kind = reasons[textAt(event, "reason")] ?? "mount";
+  const volume = /volume "([^"]+)"|unmounted volumes=\[(\S+?)\]/.exec(said);
+  const name = volume?.[1] ?? volume?.[2] ?? "";
+  const isElsewhere = /^Multi-Attach error|^Waiting for detach/.test(said);
+  return { key: isElsewhere ? "elsewhere" : kind, since: began, said, volume: name };
+}
+
+const isVague = (event: KubeObject): boolean => textAt(event, "message").startsWith("Unable to attach or mount");
+
+const hanging = (
+  key: string,
+  words: Pick<Cause, "slug" | "means" | "mend"> & { readonly says: (hangs: Hangs) => string },
+  next: (world: World, group: Group<Hangs>) => readonly Next[],
+): Cause => ({
+  ...{ slug: words.slug, means: words.means, mend: words.mend, layer: "pod" },
+  shownBy: "Kubernetes' events about a pod that stays in ContainerCreating.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const found = hangs(world, pod);
+      return found?.key === key ? found : null;
+    }).map((group) => ({
+      ...onWorkload(group),
+      says: `${countOf(world, group)} can't start: ${words.says(group.sign)}`,
+      evidence: [{ says: group.sign.said, weight: 85 }],
+      next: next(world, group),
+    })),
+});
+
+const volumeText = ({ volume }: Hangs): string => (volume === "" ? "a volume" : `the volume ${volume}`);
+
+const events = (_: World, { pods, workload }: Group<Hangs>): readonly Next[] => [
+  { kind: "run", label: "Events", verb: "events", on: nameOf(pods[0] ?? workload) },
+];
+
+/** What to do about the pod that still has the volume, where the event names it; one that serves is left alone. */
+function holders(world: World, { sign, workload }: Group<Hangs>): readonly Next[] {
+  const named = /used by pod\(s\) (\S+(?:, \S+)*)/.exec(sign.said)?.[1]?.split(", ") ?? [];
+  const namespace = textAt(workload, "metadata", "namespace");
+  const pods = named.map((name) => world.get({ kind: "Pod", namespace, name })).filter((pod) => pod !== undefined);
+  if (pods.some((pod) => isReady(pod) && world.workload(pod) === workload))
+    return [
+      { kind: "edit", says: "Set strategy.type to Recreate: the old pod keeps the volume that the new one needs." },
+    ];
+  const idle = pods.filter((pod) => isWanted(pod) && !isReady(pod)).map(nameOf);
+  return [
+    ...idle.slice(0, 2).map((on): Next => ({ kind: "run", label: `Delete ${on.name}`, verb: "delete", on })),
+    {
+      kind: "edit",
+      says: "End the pod that has the volume. If its node is gone for good, delete the node's VolumeAttachment.",
+    },
+  ];
+}
+
+export const notCreated: readonly Cause[] = [
+  hanging(
+    "elsewhere",
+    {
+      slug: "volume-attached-elsewhere",
+      means: "A pod's volume can be on one node only, and another node still has it.",
+      mend: "See whether the old pod still runs, or its node is gone. Workloads with such a volume need the strategy Recreate.",
+      says: (found) => `another node still has ${volumeText(found)}`,
+    },
+    holders,
+  ),
+  hanging(
+    "attach",
+    {
+      slug: "volume-not-attached",
+      means: "The storage system can't attach a pod's volume to its node.",
+      mend: "Read the storage system's words in the event.",
+      says: (found) => `${volumeText(found)} can't be attached to the node`,
+    },
+    events,
+  ),
+  hanging(
+    "mount",
+    {
+      slug: "volume-not-mounted",
+      means: "The kubelet can't mount a pod's volume.",
+      mend: "Read the kubelet's words in the event: a wrong path or type, a server that does not answer, or a driver that does not run.",
+      says: (found) => `${volumeText(found)} can't be mounted`,
+    },
+    events,
+  ),
+  hanging(
+    "sandbox",
+    {
+      slug: "pod-network-fails",
+      means: "A node can't set up the network or the sandbox of new pods.",
+      mend: "See whether the network plugin's pod on that node runs, and whether addresses are left.",
+      says: ({ said }) =>
+        /no (?:available )?(?:IP|addresses)|failed to (?:allocate|assign an IP)|exhausted/i.test(said)
+          ? "the network plugin has no address left"
+          : /network|cni/i.test(said)
+            ? "the network plugin fails on the node"
+            : "the container runtime can't create the sandbox",
+    },
+    events,
+  ),
+];

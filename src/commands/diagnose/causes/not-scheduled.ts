@@ -1,0 +1,73 @@
+// Pods that the scheduler does not look at.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, countOf, isWanted, onWorkload } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { conditionOf } from "../conditions.ts";
+import { momentAt } from "../times.ts";
+import { settlingMs } from "../unscheduled.ts";
+import type { World } from "../world.ts";
+
+const gated: Cause = {
+  slug: "scheduling-gated",
+  layer: "pod",
+  means: "Pods wait because a scheduling gate holds them back. Whoever set the gate has to remove it.",
+  shownBy: "The reason SchedulingGated in the pod's status, and the names in spec.schedulingGates.",
+  mend: "See why the controller that set the gate, such as a job queue, does not let the pods go.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const since = waitsSince(world, pod);
+      const condition = conditionOf(pod, "PodScheduled");
+      if (since === null || textAt(condition, "reason") !== "SchedulingGated") return null;
+      const gates = listAt(pod, "spec", "schedulingGates").map((gate) => textAt(gate, "name"));
+      return { key: gates.join(" "), since, gates, said: textAt(condition, "message") };
+    }).map((group) => {
+      const gates = group.sign.gates.join(", ");
+      return {
+        ...onWorkload(group),
+        says: `${countOf(world, group)} can't get a node: the scheduling gate ${gates} is closed`,
+        evidence: [{ says: `${group.sign.said || "SchedulingGated"}.`, weight: 85 }],
+        next: [{ kind: "edit", says: `See why the controller that set ${gates} does not remove it.` }],
+      };
+    }),
+};
+
+const noScheduler: Cause = {
+  slug: "no-scheduler",
+  layer: "pod",
+  means: "Pods wait because no scheduler looks at them: the one that they name does not run.",
+  shownBy: "Pods without a node and without a word of a scheduler in their status.",
+  mend: "See whether the scheduler runs, and whether spec.schedulerName is right.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const since = waitsSince(world, pod);
+      if (since === null || conditionOf(pod, "PodScheduled") !== undefined) return null;
+      const name = textAt(pod, "spec", "schedulerName") || "default-scheduler";
+      return { key: name, since, name };
+    }).map((group) => {
+      const { name } = group.sign;
+      return {
+        ...onWorkload(group),
+        says: `${countOf(world, group)} can't get a node: the scheduler ${name} does not answer`,
+        evidence: [{ says: "The status has no word of a scheduler.", weight: 80 }],
+        next: [
+          {
+            kind: "edit",
+            says:
+              name === "default-scheduler"
+                ? "See whether kube-scheduler runs."
+                : `See whether ${name} runs, or correct schedulerName in the pod template.`,
+          },
+        ],
+      };
+    }),
+};
+
+/** null for pods that have a node, or are too young. */
+function waitsSince(world: World, pod: KubeObject): number | null {
+  const since = momentAt(pod, "metadata", "creationTimestamp");
+  const waits = isWanted(pod) && textAt(pod, "status", "phase") === "Pending" && textAt(pod, "spec", "nodeName") === "";
+  return waits && since !== null && world.at - since > settlingMs ? since : null;
+}
+
+export const notScheduled: readonly Cause[] = [gated, noScheduler];

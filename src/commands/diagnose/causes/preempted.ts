@@ -1,0 +1,59 @@
+// Pods that had to make room for more important ones.
+import { textAt } from "../../../core/json/json.ts";
+import { workloadState } from "../../../kubernetes/health.ts";
+import type { Cause } from "../cause.ts";
+import { nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+import { earliest } from "../times.ts";
+import { firstSeen, lastSeen } from "../world.ts";
+
+const recentMs = 60 * 60_000;
+
+export const preempted: Cause = {
+  slug: "preempted",
+  // Like a quota, priorities say who gets what there is.
+  layer: "quota",
+  means: "Pods were ended to make room for pods of a higher priority, and their successors find no node.",
+  shownBy: "Kubernetes' events Preempted, while pods of the workload wait for a node.",
+  mend: "Add a node, or give the workload a higher priorityClassName.",
+  find: (world) => {
+    const told = world
+      .all("Event")
+      .filter((event) => textAt(event, "reason") === "Preempted" && world.at - lastSeen(event) < recentMs);
+    if (told.length === 0) return [];
+    return ["Deployment", "StatefulSet"].flatMap((kind) =>
+      world.all(kind).flatMap((workload) => {
+        const { namespace, name } = nameOf(workload);
+        // Preempted pods are gone: their names tell whose they were.
+        const parents = [
+          name,
+          ...world
+            .all("ReplicaSet")
+            .filter((set) => world.controller(set) === workload)
+            .map((set) => textAt(set, "metadata", "name")),
+        ];
+        const of = told.filter((event) => {
+          const pod = textAt(event, "involvedObject", "name");
+          const isOne = parents.includes(pod.slice(0, pod.lastIndexOf("-")));
+          return isOne && textAt(event, "involvedObject", "namespace") === namespace;
+        });
+        const waits = world.pods(workload).filter((pod) => !isReady(pod) && textAt(pod, "spec", "nodeName") === "");
+        const { ready, desired } = workloadState(workload);
+        const [event] = of;
+        if (event === undefined || waits.length === 0 || ready >= desired) return [];
+        return [
+          {
+            ...{ object: nameOf(workload), since: earliest(of.map(firstSeen)) },
+            harmed: waits.map(nameOf),
+            says: `${of.length === 1 ? "a pod" : `${of.length} pods`} had to make room for a higher priority`,
+            evidence: [
+              { says: `${textAt(event, "message")}.`, weight: 75 },
+              { says: "The successor finds no node.", weight: 10 },
+            ],
+            next: [{ kind: "edit" as const, says: "Add a node, or give the workload a higher priorityClassName." }],
+          },
+        ];
+      }),
+    );
+  },
+};

@@ -1,0 +1,140 @@
+// Pods that run and get no requests, because they are not ready.
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { changedAt, conditionOf, isTrue } from "../conditions.ts";
+import { type Container, containersOf } from "../containers.ts";
+import { nameOf } from "../named.ts";
+import { releaseBehind, rollBack } from "../release.ts";
+import { momentAt } from "../times.ts";
+import { lastSeen, type World } from "../world.ts";
+
+/** Programs need a while to start; one that was ready has no such excuse. */
+const startingMs = 2 * 60_000;
+const recentMs = 10 * 60_000;
+
+/** Since when a running pod is not ready; null where it is, or still starts. */
+function unreadySince(world: World, pod: KubeObject): number | null {
+  const since = changedAt(pod, "Ready");
+  if (!isWanted(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)
+    return null;
+  const began = momentAt(pod, "status", "startTime") ?? since;
+  return since - began > startingMs || world.at - began > startingMs ? since : null;
+}
+
+const probeFailures = (world: World, pod: KubeObject): readonly string[] =>
+  world
+    .events(nameOf(pod))
+    .filter((event) => textAt(event, "reason") === "Unhealthy" && world.at - lastSeen(event) < recentMs)
+    .map((event) => textAt(event, "message"));
+
+const isRunning = ({ end, isInit, waits }: Container): boolean => !isInit && waits === "" && end === null;
+
+const probeFails: Cause = {
+  slug: "readiness-probe-fails",
+  layer: "container",
+  means: "A container runs, but its readiness probe fails, so it gets no requests.",
+  shownBy: "Kubernetes' events Unhealthy about a pod that runs and is not ready.",
+  mend: "See why the probe's address does not answer: often something that the program itself needs. If it began with a release, roll back.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const since = unreadySince(world, pod);
+      const container = containersOf(pod).find((one) => !one.isReady && isRunning(one));
+      const said = probeFailures(world, pod).find((text) => text.startsWith("Readiness probe"));
+      return since === null || container === undefined || said === undefined
+        ? null
+        : { key: container.name, since, said };
+    }).map((group) => {
+      const release = releaseBehind(world, group);
+      return {
+        ...onWorkload(group),
+        says: `the readiness probe of ${countOf(world, group)} fails${whyIn(group.sign.said)}`,
+        evidence: [{ says: group.sign.said, weight: 80 }, ...(release?.evidence ?? [])],
+        next: [
+          ...rollBack(release, group.workload),
+          { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload) },
+        ],
+      };
+    }),
+};
+
+/** The prober's words, short. */
+function whyIn(said: string): string {
+  const status = /statuscode: (\d+)/.exec(said)?.[1];
+  if (status !== undefined) return ` with status ${status}`;
+  if (/connection refused/.test(said)) return ": nothing listens on its port";
+  return /deadline exceeded|timeout/i.test(said) ? ": no answer in time" : "";
+}
+
+const wrongPort: Cause = {
+  slug: "probe-wrong-port",
+  layer: "configuration",
+  means: "A probe asks a port that the container does not have.",
+  shownBy: "The connection is refused, and the probe's port is none of the container's ports.",
+  mend: "Correct the probe's port, or the port that the program listens on.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      if (!isWanted(pod) || isTrue(pod, "Ready")) return null;
+      const said = probeFailures(world, pod).find((text) => /connection refused|port \S+ not found/.test(text));
+      if (said === undefined) return null;
+      const kind = said.split(" ", 1)[0]?.toLowerCase() ?? "";
+      const wrong = containersOf(pod).flatMap((one) => wrongPortOf(one.spec, kind));
+      const [port] = wrong;
+      const since = troubledSince(world, pod, ["Unhealthy"]);
+      return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
+    }).map((group) => {
+      const { kind, asks, has, said } = group.sign;
+      const release = releaseBehind(world, group);
+      return {
+        ...onWorkload(group),
+        says: `the ${kind} probe of ${countOf(world, group)} asks port ${asks}, but the container has ${has}`,
+        evidence: [{ says: said, weight: 85 }, ...(release?.evidence ?? [])],
+        next: [
+          ...rollBack(release, group.workload),
+          { kind: "edit", says: `Set the port of ${kind}Probe to ${has}, or open ${asks} in the program.` },
+        ],
+      };
+    }),
+};
+
+function wrongPortOf(container: Json, kind: string): readonly { readonly asks: string; readonly has: string }[] {
+  const probe = at(container, `${kind}Probe`);
+  const asked = ["httpGet", "tcpSocket", "grpc"]
+    .map((how) => at(probe, how, "port"))
+    .find((port) => port !== undefined);
+  const ports = listAt(container, "ports");
+  const has = ports.map((port) => String(at(port, "containerPort")));
+  const isKnown = ports.some((port) => at(port, "containerPort") === asked || textAt(port, "name") === asked);
+  return asked === undefined || has.length === 0 || isKnown ? [] : [{ asks: String(asked), has: has.join(", ") }];
+}
+
+const gates: Cause = {
+  slug: "readiness-gate-unmet",
+  layer: "pod",
+  means:
+    "All containers are ready, but a readiness gate holds the pod back from its Services until another system, such as a load balancer, agrees.",
+  shownBy: "The conditions that spec.readinessGates names are not True.",
+  mend: "See why the controller that sets the condition does not.",
+  find: (world) =>
+    amongPods(world, (pod) => {
+      const since = unreadySince(world, pod);
+      if (since === null || !isTrue(pod, "ContainersReady")) return null;
+      const unmet = listAt(pod, "spec", "readinessGates")
+        .map((gate) => textAt(gate, "conditionType"))
+        .filter((type) => !isTrue(pod, type));
+      const [gate] = unmet;
+      if (gate === undefined) return null;
+      return { key: unmet.join(" "), since, gate, said: textAt(conditionOf(pod, gate), "message") };
+    }).map((group) => {
+      const { gate, said } = group.sign;
+      return {
+        ...onWorkload(group),
+        says: `the readiness gate ${gate} holds ${countOf(world, group)} back`,
+        evidence: [{ says: said || `All containers are ready, and the condition ${gate} is not True.`, weight: 90 }],
+        next: [{ kind: "edit", says: `See why the controller that sets ${gate} does not.` }],
+      };
+    }),
+};
+
+export const readiness: readonly Cause[] = [gates, wrongPort, probeFails];

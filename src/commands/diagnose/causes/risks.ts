@@ -1,0 +1,124 @@
+// What may fail later and is worth a look.
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { shortImage } from "../../../kubernetes/images.ts";
+import { podsBehind, workloadsIn } from "../behind.ts";
+import type { Cause } from "../cause.ts";
+import { keyOf, nameOf } from "../named.ts";
+import { isCordoned } from "../node-rules.ts";
+import { fullest } from "../unaffected.ts";
+import { backendsOf, selects, templateLabels, type World } from "../world.ts";
+
+const nearlyFull: Cause = {
+  ...{ slug: "quota-nearly-full", layer: "quota", isRisk: true },
+  means: "A ResourceQuota of the namespace is used up, or nearly: the next release may find no room.",
+  shownBy: "The quota's status.",
+  mend: "Raise it, or scale something down.",
+  find: (world) =>
+    world.all("ResourceQuota").flatMap((quota) => {
+      const { name, share } = fullest(quota);
+      // Numbers of objects are often just what is there.
+      if (share < 0.9 || !/^pods$|cpu|memory|storage/.test(name)) return [];
+      const [used, hard] = [textAt(quota, "status", "used", name), textAt(quota, "status", "hard", name)];
+      return [
+        {
+          ...{ object: nameOf(quota), since: null, harmed: workloadsIn(world, quota).map(nameOf), next: [] },
+          says: `The quota ${nameOf(quota).name} is ${share >= 1 ? "used up" : "nearly used up"}: ${name} ${used} of ${hard}`,
+          evidence: [{ says: `${Math.floor(share * 100)} % of ${name} are in use.`, weight: share >= 1 ? 55 : 40 }],
+        },
+      ];
+    }),
+};
+
+const onlyOne: Cause = {
+  ...{ slug: "single-replica", layer: "workload", isRisk: true },
+  means: "People reach a workload that has one pod only: each restart, drain and release interrupts it.",
+  shownBy: "An ingress that leads to a Deployment with one replica.",
+  mend: "Run at least two.",
+  find: (world) => {
+    const reached = world.all("Ingress").flatMap((ingress) =>
+      backendsOf(ingress)
+        .map((name) => world.get({ ...nameOf(ingress), kind: "Service", name }))
+        .filter((service) => service !== undefined)
+        .flatMap((service) => podsBehind(world, service).map(world.workload)),
+    );
+    return [...new Set(reached)]
+      .filter((one) => one.kind === "Deployment" && numberAt(one, 1, "spec", "replicas") === 1)
+      .map((one) => ({
+        ...{ object: nameOf(one), since: null, harmed: [nameOf(one)] },
+        says: `${nameOf(one).name} has one pod only, so each restart interrupts it`,
+        evidence: [{ says: "An ingress leads to it.", weight: 25 }],
+        next: [{ kind: "run" as const, label: "Scale to 2", verb: "scale", on: nameOf(one), flags: "2" }],
+      }));
+  },
+};
+
+const movingTag: Cause = {
+  ...{ slug: "image-tag-latest", layer: "image", isRisk: true },
+  means:
+    "A container's image has the tag latest, or none: a restart may bring another version, and no rollback brings this one back.",
+  shownBy: "The workload's images.",
+  mend: "Name a version.",
+  find: (world) =>
+    ["Deployment", "StatefulSet", "DaemonSet"].flatMap(world.all).flatMap((workload) => {
+      const images = listAt(workload, "spec", "template", "spec", "containers").map((one) => textAt(one, "image"));
+      const moving = images.find((image) => image !== "" && !image.includes("@") && isMoving(image));
+      if (moving === undefined || at(workload, "spec", "replicas") === 0) return [];
+      return [
+        {
+          ...{ object: nameOf(workload), since: null, harmed: [nameOf(workload)], next: [] },
+          says: `The image ${shortImage(moving)} of ${nameOf(workload).name} names no version: a restart may bring another`,
+          evidence: [{ says: "Its image names no version.", weight: 20 }],
+        },
+      ];
+    }),
+};
+
+/** The tag stands after the last slash: before it a colon is a registry's port. */
+const isMoving = (image: string): boolean => /^[^:]+(?::latest)?$/.test(image.split("/").at(-1) ?? "");
+
+/** Told to who asks about that node: elsewhere it matters only where pods wait for it. */
+const cordoned: Cause = {
+  ...{ slug: "cordoned-node", layer: "node", isRisk: true },
+  means: "The node that was asked about is cordoned: pods run on there, and no new ones start.",
+  shownBy: "The node's spec.unschedulable.",
+  mend: "Uncordon it when the work on it is over.",
+  find: (world) =>
+    world
+      .all("Node")
+      .filter((node) => world.target?.kind === "Node" && world.target.name === nameOf(node).name && isCordoned(node))
+      .map((node) => ({
+        ...{ object: nameOf(node), since: null, harmed: [nameOf(node)] },
+        says: `${nameOf(node).name} is cordoned: no new pods start on it`,
+        evidence: [{ says: "It is marked as unschedulable.", weight: 50 }],
+        next: [{ kind: "run" as const, label: "Uncordon", verb: "uncordon", on: nameOf(node) }],
+      })),
+};
+
+/** Mostly meant so, and yet what somebody must know who asks why it does not answer. */
+const atZero: Cause = {
+  ...{ slug: "scaled-to-zero", layer: "workload", isRisk: true },
+  means: "The workload that was asked about, or that the service is for, is scaled to 0: no pods run.",
+  shownBy: "The workload's replicas.",
+  mend: "Scale it up if it should run.",
+  find: (world) =>
+    ["Deployment", "StatefulSet"]
+      .flatMap(world.all)
+      .filter((workload) => at(workload, "spec", "replicas") === 0 && isMeant(world, workload))
+      .map((workload) => ({
+        ...{ object: nameOf(workload), since: null, harmed: [nameOf(workload)] },
+        says: `${nameOf(workload).name} is scaled to 0: no pods run`,
+        evidence: [{ says: "It asks for no replicas.", weight: 50 }],
+        next: [{ kind: "run" as const, label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }],
+      })),
+};
+
+function isMeant({ target, get }: World, workload: KubeObject): boolean {
+  if (target === null || target.namespace !== nameOf(workload).namespace) return false;
+  const service = target.kind === "Service" ? get(target) : undefined;
+  return (
+    keyOf(target) === keyOf(nameOf(workload)) || (service !== undefined && selects(service, templateLabels(workload)))
+  );
+}
+
+export const risks: readonly Cause[] = [nearlyFull, onlyOne, movingTag, cordoned, atZero];

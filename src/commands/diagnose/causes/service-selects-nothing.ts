@@ -1,0 +1,87 @@
+// A service that looks for labels that no pod has. Without a selector, or for a workload scaled to 0, it is well.
+import { mapAt, numberAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { endpointsChangedAt, endpointsOf, workloadsIn } from "../behind.ts";
+import type { Cause } from "../cause.ts";
+import { timesOf } from "../changed.ts";
+import type { Next } from "../finding.ts";
+import { nameOf } from "../named.ts";
+import { revisionOf } from "../release.ts";
+import { momentAt } from "../times.ts";
+import { selects, templateLabels, type World } from "../world.ts";
+
+export const serviceSelectsNothing: Cause = {
+  ...{ slug: "service-selects-nothing", layer: "network", comesFrom: [] },
+  means: "A service's selector matches the labels of no pod, so nobody is behind its address.",
+  shownBy: "The service's selector, its empty EndpointSlices, and the labels of the workload that it is for.",
+  mend: "Give the selector the pods' labels. If a release changed them, roll back.",
+  find: (world) =>
+    world.all("Service").flatMap((service) => {
+      const selector = mapAt(service, "spec", "selector");
+      const isEmpty = Object.keys(selector).length > 0 && endpointsOf(world, service)?.length === 0;
+      const workloads = isEmpty ? workloadsIn(world, service) : [];
+      if (!isEmpty || workloads.some((one) => selects(service, templateLabels(one)))) return [];
+      const meant = meantBy(world, service, workloads);
+      if (meant === undefined || numberAt(meant.workload, 1, "spec", "replicas") === 0) return [];
+      const { workload, before } = meant;
+      const since = meant.since ?? endpointsChangedAt(world, service);
+      const labels = templateLabels(workload);
+      const differing = Object.entries(selector).filter(([key, value]) => labels[key] !== value);
+      const wants = differing.map(([key, value]) => `${key}=${value}`).join(", ");
+      const have = differing.map(([key]) => (labels[key] === undefined ? `no label ${key}` : `${key}=${labels[key]}`));
+      const patch = JSON.stringify({
+        spec: { selector: Object.fromEntries(differing.map(([key]) => [key, labels[key] ?? null])) },
+      });
+      const { namespace, name } = nameOf(service);
+      const back: readonly Next[] =
+        before === null
+          ? []
+          : [
+              {
+                ...{ kind: "run", verb: "rollback", on: nameOf(workload) },
+                ...{ label: `Roll back to ${before}`, flags: `--to ${before}` },
+              },
+            ];
+      return [
+        {
+          ...{ object: nameOf(service), since, harmed: [nameOf(workload), nameOf(service)] },
+          says: `The service ${name} finds no pod: it looks for ${wants}, and the pods have ${have.join(", ")}`,
+          evidence: [
+            { says: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
+            ...(before === null
+              ? timesOf(service, since)
+              : [{ says: `Release ${before} still had them.`, weight: 20 }]),
+          ],
+          next: [
+            ...back,
+            {
+              ...{ kind: "edit", says: `${before === null ? "Let" : "Or let"} the service look for the pods' labels:` },
+              paste: `kubectl patch service ${name} --namespace ${namespace} --type merge --patch '${patch}'`,
+            },
+          ],
+        },
+      ];
+    }),
+};
+
+/** The workload that a service is for, though it does not match: an earlier release did, or it has the name, or other labels match. */
+function meantBy(world: World, service: KubeObject, workloads: readonly KubeObject[]) {
+  const found = workloads.map((workload) => {
+    const sets = world.all("ReplicaSet").filter((set) => world.controller(set) === workload);
+    const older = sets
+      .filter((set) => selects(service, templateLabels(set)))
+      .toSorted((a, b) => revisionOf(b) - revisionOf(a))[0];
+    const newest = sets.toSorted((a, b) => revisionOf(b) - revisionOf(a))[0];
+    const labels = templateLabels(workload);
+    const equal = Object.entries(mapAt(service, "spec", "selector")).filter(
+      ([key, value]) => labels[key] === value,
+    ).length;
+    const isNamed = nameOf(workload).name === nameOf(service).name;
+    return {
+      ...{ workload, before: older === undefined ? null : revisionOf(older) },
+      since: older === undefined ? null : momentAt(newest, "metadata", "creationTimestamp"),
+      likeness: (older === undefined ? 0 : 100) + (isNamed ? 50 : 0) + equal,
+    };
+  });
+  return found.filter(({ likeness }) => likeness > 0).toSorted((a, b) => b.likeness - a.likeness)[0];
+}

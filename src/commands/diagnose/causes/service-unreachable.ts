@@ -1,0 +1,70 @@
+// Services that nobody reaches, though they are right.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import { hasReadyEndpoint, podsBehind } from "../behind.ts";
+import type { Cause } from "../cause.ts";
+import { nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+import { momentAt } from "../times.ts";
+import { firstSeen } from "../world.ts";
+
+/** Every pod needs a while to start. */
+const startingMs = 2 * 60_000;
+
+const noneReady: Cause = {
+  ...{ slug: "service-without-ready-pods", layer: "network" },
+  means: "None of the pods behind a service is ready, so it refuses connections. This is what other causes lead to.",
+  shownBy: "The pods that the service's selector matches.",
+  mend: "Look at the pods.",
+  find: (world) =>
+    world.all("Service").flatMap((service) => {
+      const pods = podsBehind(world, service);
+      const isLate = pods.some((pod) => (momentAt(pod, "status", "startTime") ?? world.at) < world.at - startingMs);
+      if (pods.length === 0 || pods.some(isReady) || hasReadyEndpoint(world, service) || !isLate) return [];
+      return [
+        {
+          ...{ object: nameOf(service), since: null, harmed: [nameOf(service)] },
+          says: `The service ${nameOf(service).name} refuses connections: none of its pods is ready`,
+          evidence: [
+            {
+              says: `${pods.length === 1 ? "The only pod" : `Each of the ${pods.length} pods`} behind it is not ready.`,
+              weight: 40,
+            },
+          ],
+          next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(service) }],
+        },
+      ];
+    }),
+};
+
+const noBalancer: Cause = {
+  ...{ slug: "load-balancer-fails", layer: "network", comesFrom: [] },
+  means: "The cloud gives a service no load balancer, so it has no address from outside.",
+  shownBy: "The event SyncLoadBalancerFailed, in the cloud's own words.",
+  mend: "Mend what the event names: subnets, quotas, rights or annotations.",
+  find: (world) =>
+    world.all("Service").flatMap((service) => {
+      const isPending = listAt(service, "status", "loadBalancer", "ingress").length === 0;
+      if (textAt(service, "spec", "type") !== "LoadBalancer" || !isPending) return [];
+      const [told, ...before] = world
+        .events(nameOf(service))
+        .filter(({ reason }) => reason === "SyncLoadBalancerFailed");
+      if (told === undefined) return [];
+      const [pod] = podsBehind(world, service);
+      const said = textAt(told, "message").replace(
+        /^Error syncing load balancer: (?:failed to ensure load balancer: )?/,
+        "",
+      );
+      const first = before.at(-1) ?? told;
+      return [
+        {
+          ...{ object: nameOf(service), since: firstSeen(first) },
+          harmed: [nameOf(service), ...(pod === undefined ? [] : [nameOf(world.workload(pod))])],
+          says: `The service ${nameOf(service).name} gets no load balancer, so nobody outside reaches it`,
+          evidence: [{ says: said, weight: 85 }],
+          next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(service) }],
+        },
+      ];
+    }),
+};
+
+export const unreachableServices: readonly Cause[] = [noBalancer, noneReady];

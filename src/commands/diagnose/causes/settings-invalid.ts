@@ -1,0 +1,74 @@
+// A program that ends because it can't read a file of its settings.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, countOf, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { timesOf } from "../changed.ts";
+import { type Container, containersOf, isFailing } from "../containers.ts";
+import { reasonIn } from "../log-reason.ts";
+import type { Named } from "../named.ts";
+import { releaseBehind } from "../release.ts";
+import type { World } from "../world.ts";
+import { isCrash } from "./crashes.ts";
+
+/** What parsers say. A file that is only named beside a refused connection is innocent. */
+const unreadable =
+  /pars(?:e|ing)|syntax|unmarshal|decod|unexpected|did not find|mapping values|\bline:? \d+|:\d+(?::\d+)?(?:\D|$)|unknown (?:directive|field|key|option|section)|(?:invalid|malformed) (?:config|json|yaml|toml|value|character)/i;
+const elsewhere = /dial |connect|timed? ?out|refused|no such host/i;
+
+export const settingsInvalid: Cause = {
+  slug: "settings-invalid",
+  layer: "configuration",
+  means: "A container's program can't read a file that comes from a ConfigMap or Secret, and ends.",
+  shownBy: "The last lines of its log name a file of that volume, and what is wrong in it. No release came with it.",
+  mend: "Correct the file in the ConfigMap or Secret, then restart the workload.",
+  find: (world) =>
+    amongPods(world, (pod) => signOf(world, pod))
+      .filter((group) => releaseBehind(world, group) === null)
+      .map((group) => {
+        const { object, file, why } = group.sign;
+        const settings = world.get(object);
+        const what = `${object.kind} ${object.name}`;
+        return {
+          ...onWorkload(group),
+          object,
+          // The file is named already.
+          says: `${countOf(world, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
+          evidence: [
+            { says: `Its log ends with: ${why}`, weight: 75, isSaid: true },
+            ...(settings === undefined ? [] : timesOf(settings, group.since)),
+          ],
+          next: [{ kind: "edit", says: `Correct ${file} in the ${what}, then restart the workload.` }],
+        };
+      }),
+};
+
+function signOf(world: World, pod: KubeObject) {
+  if (!isWanted(pod)) return null;
+  for (const container of containersOf(pod)) {
+    if (!isFailing(container, world.at) || !isCrash(container)) continue;
+    const why = reasonIn(world.log(pod, container.name));
+    const found = unreadable.test(why) && !elsewhere.test(why) ? fileIn(pod, container, why) : null;
+    if (found === null) continue;
+    const since = troubledSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
+    return { key: `${found.object.kind} ${found.object.name}`, since, why, ...found };
+  }
+  return null;
+}
+
+/** The mounted file that a text names, and what it comes from. */
+function fileIn(pod: KubeObject, { spec }: Container, text: string): { object: Named; file: string } | null {
+  for (const mount of listAt(spec, "volumeMounts")) {
+    const [path, name] = [textAt(mount, "mountPath").replace(/\/$/, ""), textAt(mount, "name")];
+    const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === name);
+    const [map, secret] = [textAt(volume, "configMap", "name"), textAt(volume, "secret", "secretName")];
+    const file = text
+      .split(/[\s"'`(),=]+/)
+      .map((word) => word.replace(/(?::\d+)*[:.;]*$/, ""))
+      .find((word) => path !== "" && (word === path || word.startsWith(`${path}/`)));
+    if (file === undefined || (map === "" && secret === "")) continue;
+    const object = map === "" ? namedIn(pod, "Secret", secret) : namedIn(pod, "ConfigMap", map);
+    return { object, file: file.split("/").at(-1) ?? file };
+  }
+  return null;
+}

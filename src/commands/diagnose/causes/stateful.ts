@@ -1,0 +1,122 @@
+// StatefulSets start and update their pods one after another, and wait for each.
+import { at, numberAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { isWanted } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { linesOf, unresolved } from "../logged.ts";
+import { nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+import { momentAt } from "../times.ts";
+import type { World } from "../world.ts";
+
+/** Every pod needs a while to start. */
+const startingMs = 2 * 60_000;
+
+const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
+const ordinalOf = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
+
+/** The pod that all others wait for; undefined where none does. */
+function blocking(world: World, set: KubeObject): KubeObject | undefined {
+  if (!isOrdered(set)) return undefined;
+  const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
+  return broken
+    .filter((pod) => (momentAt(pod, "status", "startTime") ?? 0) < world.at - startingMs)
+    .toSorted((a, b) => ordinalOf(a) - ordinalOf(b))[0];
+}
+
+const brokenSince = (pod: KubeObject): number | null => {
+  const conditions = at(pod, "status", "conditions");
+  const ready = Array.isArray(conditions) ? conditions.find((one) => textAt(one, "type") === "Ready") : undefined;
+  return momentAt(ready, "lastTransitionTime") ?? momentAt(pod, "status", "startTime");
+};
+
+const revisionOf = (pod: KubeObject): string => String(labelsOf(pod)["controller-revision-hash"] ?? "");
+
+/** https://github.com/kubernetes/kubernetes/issues/67250 */
+const mendedTooLate: Cause = {
+  ...{ slug: "broken-pod-blocks-update", layer: "configuration" },
+  means:
+    "A StatefulSet was changed, and its broken pod still runs the old release: Kubernetes replaces it only once it is ready, which it never is.",
+  shownBy: "A pod that is not ready and has another revision than the StatefulSet wants.",
+  mend: "Delete the broken pod; it comes back with the new release.",
+  find: (world) =>
+    world.all("StatefulSet").flatMap((set) => {
+      const pod = blocking(world, set);
+      const wanted = textAt(set, "status", "updateRevision");
+      if (pod === undefined || wanted === "" || [wanted, ""].includes(revisionOf(pod))) return [];
+      if (ordinalOf(pod) < numberAt(set, 0, "spec", "updateStrategy", "rollingUpdate", "partition")) return [];
+      const { name } = nameOf(pod);
+      return [
+        {
+          ...{ object: nameOf(pod), since: brokenSince(pod), harmed: [nameOf(pod)] },
+          says: `${name} is broken and keeps the old release: Kubernetes waits until it is ready before it updates it`,
+          evidence: [{ says: `${name} is of ${revisionOf(pod)}, and ${wanted} is wanted.`, weight: 85 }],
+          next: [{ kind: "run", label: `Replace ${name}`, verb: "delete", on: nameOf(pod) }],
+        },
+      ];
+    }),
+};
+
+const firstBlocks: Cause = {
+  ...{ slug: "broken-pod-blocks-others", layer: "rollout" },
+  means: "A StatefulSet starts its pods in order, and one that is not ready keeps all after it from starting.",
+  shownBy: "A pod that is not ready, and missing pods after it.",
+  mend: "Mend that pod; the others follow by themselves.",
+  find: (world) =>
+    world.all("StatefulSet").flatMap((set) => {
+      const pod = blocking(world, set);
+      const wanted = numberAt(set, 1, "spec", "replicas");
+      const missing = wanted - world.pods(set).filter(isWanted).length;
+      if (pod === undefined || missing <= 0) return [];
+      return [
+        {
+          ...{ object: nameOf(pod), since: brokenSince(pod), harmed: [nameOf(pod), nameOf(set)] },
+          says: `${nameOf(pod).name} is not ready, and ${missing} more ${missing === 1 ? "pod waits" : "pods wait"} for it`,
+          evidence: [{ says: "Its pods start in order, each when the one before is ready.", weight: 60 }],
+          next: [{ kind: "run", label: "Log", verb: "logs", on: nameOf(pod) }],
+        },
+      ];
+    }),
+};
+
+const missingService: Cause = {
+  ...{ slug: "missing-headless-service", layer: "configuration" },
+  means: "A StatefulSet names a service that does not exist, so its pods can't find each other by name.",
+  shownBy: "The StatefulSet's serviceName, for which there is no service, and logs of names that can't be resolved.",
+  mend: "Create the service, with clusterIP None.",
+  find: (world) =>
+    world.all("StatefulSet").flatMap((set) => {
+      const name = textAt(set, "spec", "serviceName");
+      const service = { ...nameOf(set), kind: "Service", name };
+      const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
+      // Many run well without it: it matters where pods look for each other.
+      if (name === "" || !world.isAbsent(service) || broken.length === 0) return [];
+      const told = broken
+        .flatMap((pod) => linesOf(world, pod))
+        .find((line) => unresolved.test(line) && line.includes(name));
+      return [
+        {
+          ...{ object: service, since: null, harmed: broken.map(nameOf) },
+          says: `Its pods can't find each other: the service ${name} does not exist`,
+          evidence: [
+            { says: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
+            ...(told === undefined ? [] : [{ says: told.trim(), weight: 45 }]),
+          ],
+          next: [{ kind: "edit", says: "Create it:", paste: headless(set, name) }],
+        },
+      ];
+    }),
+};
+
+function headless(set: KubeObject, name: string): string {
+  const labels = at(set, "spec", "selector", "matchLabels") ?? {};
+  const { namespace } = nameOf(set);
+  return [
+    "apiVersion: v1",
+    "kind: Service",
+    `metadata: { name: ${name}, namespace: ${namespace} }`,
+    `spec: { clusterIP: None, selector: ${JSON.stringify(labels)} }`,
+  ].join("\n");
+}
+
+export const statefulCauses: readonly Cause[] = [mendedTooLate, firstBlocks, missingService];

@@ -1,0 +1,57 @@
+// Pods that should be gone and are not.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, onWorkload } from "../among-pods.ts";
+import type { Cause } from "../cause.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import type { World } from "../world.ts";
+
+/** The deletion timestamp is when the grace period ends; the kubelet then needs moments. */
+const slackMs = 60_000;
+
+function signOf(world: World, pod: KubeObject) {
+  const since = momentAt(pod, "metadata", "deletionTimestamp");
+  if (since === null || world.at - since <= slackMs) return null;
+  const finalizers = listAt(pod, "metadata", "finalizers").map(String);
+  return { key: finalizers.join(" "), since, finalizers };
+}
+
+export const terminating: Cause = {
+  slug: "stuck-terminating",
+  layer: "pod",
+  means: "Pods outlive their grace period: a finalizer holds them, or their node does not answer.",
+  shownBy: "A deletion timestamp that has passed, and metadata.finalizers.",
+  mend: "See why the controller of the finalizer, or the node, does not answer. End the pod by force only if its program can't run any more.",
+  find: (world) =>
+    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+      const { finalizers } = group.sign;
+      const [pod = group.workload] = group.pods;
+      const { namespace, name } = nameOf(pod);
+      const node = textAt(pod, "spec", "nodeName");
+      const held = finalizers.length > 0;
+      // A Deployment starts the successor at once, a StatefulSet only when the pod is gone.
+      const blocks = textAt(group.workload, "kind") === "StatefulSet";
+      return {
+        ...onWorkload(group),
+        says: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${held ? `held by the finalizer ${finalizers.join(", ")}` : `no word from ${node || "the kubelet"}`}`,
+        evidence: [
+          { says: "The grace period is over, and the pod is still there.", weight: 55 },
+          ...(blocks ? [{ says: "A StatefulSet starts no successor before it is gone.", weight: 25 }] : []),
+        ],
+        next: [
+          held
+            ? {
+                kind: "edit",
+                says: "See why the finalizer's controller does not answer. If it is gone for good, remove the finalizer:",
+                paste: `kubectl -n ${namespace} patch pod ${name} --type=merge -p '{"metadata":{"finalizers":null}}'`,
+              }
+            : {
+                kind: "edit",
+                says: "Only if its program can't run any more, end it by force:",
+                paste: `kubectl -n ${namespace} delete pod ${name} --grace-period=0 --force`,
+              },
+        ],
+      };
+    }),
+};

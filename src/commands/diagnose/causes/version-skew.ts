@@ -1,0 +1,38 @@
+// Nodes that are older than their control plane supports.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { nameOf } from "../named.ts";
+
+/** https://kubernetes.io/releases/version-skew-policy/: a kubelet may be three minor versions older than the API server. */
+const supported = 3;
+
+const versionOf = (node: KubeObject): string => textAt(node, "status", "nodeInfo", "kubeletVersion");
+const minorOf = (node: KubeObject): number => Number(/^v1\.(\d+)\./.exec(versionOf(node))?.[1] ?? 0);
+
+export const versionSkew: Cause = {
+  slug: "node-version-skew",
+  layer: "node",
+  isRisk: true,
+  means:
+    "A node's kubelet is more than three minor versions older than the newest one. The API server does not support that.",
+  shownBy: "The kubelet versions in the nodes' status.",
+  mend: "Upgrade the node, or replace it.",
+  find: (world) => {
+    const all = world
+      .all("Node")
+      .map((node) => ({ node, minor: minorOf(node) }))
+      .filter(({ minor }) => minor > 0);
+    const most = Math.max(...all.map(({ minor }) => minor));
+    const newest = all.find(({ minor }) => minor === most)?.node;
+    if (newest === undefined) return [];
+    return all
+      .filter(({ minor }) => most - minor > supported)
+      .map(({ node }) => ({
+        ...{ object: nameOf(node), since: null, harmed: [nameOf(node)] },
+        says: `the kubelet of ${nameOf(node).name} has ${versionOf(node)}, too old for a cluster with ${versionOf(newest)}`,
+        evidence: [{ says: `${nameOf(newest).name} has ${versionOf(newest)}.`, weight: 90 }],
+        next: [{ kind: "edit", says: `Upgrade ${nameOf(node).name}, or replace it.` }],
+      }));
+  },
+};

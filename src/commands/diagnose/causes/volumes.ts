@@ -1,0 +1,110 @@
+// Volumes that are full, or wait to grow.
+import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { amongPods, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
+import { brief } from "../brief.ts";
+import type { Cause } from "../cause.ts";
+import { conditionOf, isTrue } from "../conditions.ts";
+import { containersOf, isFailing } from "../containers.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import type { World } from "../world.ts";
+
+const isFull = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
+
+/** The claim that a container writes to; the log's path tells which, where there are several. */
+function claimBehind(pod: KubeObject, container: Json, line: string): string {
+  const found = listAt(container, "volumeMounts").flatMap((mount) => {
+    const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === textAt(mount, "name"));
+    const claim = textAt(volume, "persistentVolumeClaim", "claimName");
+    return claim === "" ? [] : [{ claim, path: textAt(mount, "mountPath") }];
+  });
+  const named = found.find(({ path }) => line.includes(path));
+  return (named ?? (found.length === 1 && !/\/(tmp|var|dev)\//.test(line) ? found[0] : undefined))?.claim ?? "";
+}
+
+function signOf(world: World, pod: KubeObject) {
+  if (!isWanted(pod)) return null;
+  for (const container of containersOf(pod).filter((one) => isFailing(one, world.at))) {
+    const line = world
+      .log(pod, container.name)
+      .split("\n")
+      .findLast((one) => isFull.test(one));
+    const claim = line === undefined ? "" : claimBehind(pod, container.spec, line);
+    if (line !== undefined && claim !== "")
+      return { key: claim, since: troubledSince(world, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
+  }
+  return null;
+}
+
+const full: Cause = {
+  slug: "volume-full",
+  layer: "storage",
+  means: "A volume is full, and the program that writes to it ends.",
+  shownBy: "The program's log says that no space is left, and it has a PersistentVolumeClaim.",
+  mend: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
+  find: (world) =>
+    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+      const object = namedIn(group.workload, "PersistentVolumeClaim", group.sign.claim);
+      const size = textAt(world.get(object), "spec", "resources", "requests", "storage");
+      return {
+        ...{ ...onWorkload(group), object },
+        says: `the volume ${object.name}${size === "" ? "" : ` (${size})`} is full`,
+        evidence: [{ says: `The log says: ${group.sign.said}`, weight: 90 }],
+        next: [
+          {
+            kind: "edit",
+            says: `Raise spec.resources.requests.storage of the PersistentVolumeClaim ${object.name}, or free space on it.`,
+          },
+        ],
+      };
+    }),
+};
+
+/** A volume in use grows within minutes. */
+const growingMs = 10 * 60_000;
+
+const resize: Cause = {
+  slug: "volume-resize-waits",
+  layer: "storage",
+  isRisk: true,
+  means: "A larger volume was asked for, and the pods still have the old size.",
+  shownBy: "The claim's conditions, or its allocatedResourceStatuses.",
+  mend: "Restart the pods that use it if the file system waits for that; otherwise read the storage system's words.",
+  find: (world) =>
+    world.all("PersistentVolumeClaim").flatMap((claim) => {
+      const waits = isTrue(claim, "FileSystemResizePending");
+      const condition = conditionOf(claim, waits ? "FileSystemResizePending" : "Resizing");
+      const since = momentAt(condition, "lastTransitionTime");
+      const refused = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((one) =>
+        String(one).endsWith("Infeasible"),
+      );
+      if (
+        refused === undefined &&
+        (since === null || textAt(condition, "status") !== "True" || world.at - since < growingMs)
+      )
+        return [];
+      const { name } = nameOf(claim);
+      const sizes = `${textAt(claim, "status", "capacity", "storage")} → ${textAt(claim, "spec", "resources", "requests", "storage")}`;
+      const user = world.all("Pod").find((pod) => isUsedBy(pod, claim));
+      const workload = user === undefined ? undefined : world.workload(user);
+      const said = textAt(condition, "message") || String(refused ?? "");
+      return [
+        {
+          ...{ object: nameOf(claim), since, harmed: [...(user === undefined ? [] : [nameOf(user)]), nameOf(claim)] },
+          says: `the volume ${name} does not grow (${sizes})${waits ? " before its pods restart" : ""}`,
+          evidence: [{ says: said || "The claim is still being resized.", weight: 85 }],
+          next:
+            waits && workload !== undefined && workload !== user
+              ? [{ kind: "run" as const, label: "Restart", verb: "restart", on: nameOf(workload) }]
+              : [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(claim) }],
+        },
+      ];
+    }),
+};
+
+const isUsedBy = (pod: KubeObject, claim: KubeObject): boolean =>
+  textAt(pod, "metadata", "namespace") === textAt(claim, "metadata", "namespace") &&
+  listAt(pod, "spec", "volumes").some((one) => at(one, "persistentVolumeClaim", "claimName") === nameOf(claim).name);
+
+export const volumes: readonly Cause[] = [full, resize];

@@ -1,0 +1,89 @@
+// An admission webhook that must be asked and does not answer: nothing that it watches can be created or changed.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { labelsOf } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { uncreated } from "../creation.ts";
+import type { Evidence, Next } from "../finding.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
+import { isReady } from "../release.ts";
+import { earliest } from "../times.ts";
+import { selects, type World } from "../world.ts";
+
+/** Sources: k8s.io/apiserver pkg/admission/plugin/webhook/errors, pkg/util/proxy. */
+export const failedWebhook = /failed calling webhook "([^"]+)":?\s*(.*)/s;
+const address = /https:\/\/([^./]+)\.([^./]+)\.svc[:/]/;
+
+const whys: readonly (readonly [RegExp, string])[] = [
+  [/x509|certificate/i, "its certificate is refused"],
+  [/no endpoints available/i, "no pod of it is ready"],
+  [/service "[^"]+" not found/i, "its service does not exist"],
+  [/deadline exceeded|timeout/i, "it does not answer in time"],
+];
+
+export const webhookFails: Cause = {
+  ...{ slug: "webhook-fails", layer: "control plane" },
+  means:
+    "Kubernetes must ask an admission webhook before it creates or changes something, and the webhook does not answer.",
+  shownBy: "Events that say “failed calling webhook”, and the pods behind its service.",
+  mend: "Mend the webhook's pods or certificate. Until then its failurePolicy can be set to Ignore.",
+  find: (world) => {
+    const told = uncreated(world).flatMap((one) => {
+      const match = failedWebhook.exec(one.said);
+      return match === null ? [] : [{ ...one, name: match[1] ?? "", why: match[2] ?? "" }];
+    });
+    return [...Map.groupBy(told, ({ name }) => name)].flatMap(([name, all]) => {
+      const [first] = all;
+      if (first === undefined) return [];
+      const service = serviceIn(first.why);
+      const reason = whys.find(([word]) => word.test(first.why))?.[1] ?? "it does not answer";
+      return [
+        {
+          object: service ?? nameOf(first.workload),
+          since: earliest(all.map(({ since }) => since)),
+          harmed: all.map(({ workload }) => nameOf(workload)),
+          says: `New pods can't be created: the webhook ${name} must allow them, and ${reason}`,
+          evidence: [{ says: first.said, weight: 90 }, ...(service === null ? [] : behind(world, service))],
+          next: [
+            ...(service === null
+              ? []
+              : [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: service } as const]),
+            ...ignored(world, name),
+          ],
+        },
+      ];
+    });
+  },
+};
+
+export function serviceIn(said: string): Named | null {
+  const [, name, namespace] = address.exec(said) ?? [];
+  return name === undefined || namespace === undefined ? null : { kind: "Service", namespace, name };
+}
+
+function behind(world: World, named: Named): readonly Evidence[] {
+  const service = world.get(named);
+  if (service === undefined)
+    return world.isAbsent(named) ? [{ says: `${keyOf(named)} does not exist.`, weight: 10 }] : [];
+  const pods = world
+    .all("Pod")
+    .filter((pod) => nameOf(pod).namespace === named.namespace && selects(service, labelsOf(pod)));
+  if (pods.length > 0 && pods.some(isReady)) return [];
+  return [
+    { says: `${pods.length === 0 ? "No pod stands" : "No ready pod stands"} behind ${keyOf(named)}.`, weight: 10 },
+  ];
+}
+
+/** The last resort, until the webhook is well. */
+function ignored(world: World, name: string): readonly Next[] {
+  const kinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
+  return kinds.flatMap(world.all).flatMap((configuration: KubeObject) =>
+    listAt(configuration, "webhooks").flatMap((webhook, index): readonly Next[] => {
+      if (textAt(webhook, "name") !== name) return [];
+      const { kind, name: its } = nameOf(configuration);
+      const patch = JSON.stringify([{ op: "replace", path: `/webhooks/${index}/failurePolicy`, value: "Ignore" }]);
+      const paste = `kubectl patch ${kind.toLowerCase()} ${its} --type json --patch '${patch}'`;
+      return [{ kind: "edit", says: "To do without it until it answers, which also skips what it checks:", paste }];
+    }),
+  );
+}

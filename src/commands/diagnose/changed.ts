@@ -1,0 +1,25 @@
+// When an object was last changed, and by what, as its managed fields tell.
+import { listAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Evidence } from "./finding.ts";
+import { momentAt } from "./times.ts";
+
+/** A change this long before the trouble may be behind it. */
+const shortlyMs = 30 * 60_000;
+
+/** The last change by hand or by a tool, if it came shortly before `since`; nothing otherwise. */
+export function timesOf(object: KubeObject, since: number | null): readonly Evidence[] {
+  const changes = listAt(object, "metadata", "managedFields")
+    .filter((one) => textAt(one, "subresource") === "")
+    .map((one) => ({ at: momentAt(one, "time") ?? 0, by: textAt(one, "manager") }));
+  const last = changes.toSorted((a, b) => b.at - a.at || (a.by < b.by ? -1 : 1))[0];
+  const before = last === undefined ? null : minutesBefore(last.at, since);
+  return last === undefined || before === null ? [] : [{ says: `${last.by} changed it ${before}.`, weight: 10 }];
+}
+
+/** “4 minutes before”; null where it was later, or too long ago. */
+export function minutesBefore(at: number, since: number | null): string | null {
+  if (since === null || at > since || since - at > shortlyMs) return null;
+  const minutes = Math.round((since - at) / 60_000);
+  return `${minutes === 0 ? "less than a minute" : minutes === 1 ? "a minute" : `${minutes} minutes`} before`;
+}

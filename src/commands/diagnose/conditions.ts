@@ -1,0 +1,45 @@
+// The conditions in an object's status.
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { kept } from "../../core/async/kept.ts";
+import { momentAt } from "./times.ts";
+
+/** By type; of two of a type the first counts. */
+const conditionsOf = kept(
+  (object: JsonObject): ReadonlyMap<string, Json> =>
+    new Map(
+      listAt(object, "status", "conditions")
+        .map((one) => [textAt(one, "type"), one] as const)
+        .reverse(),
+    ),
+);
+
+export const conditionOf = (object: Json | undefined, type: string): Json | undefined =>
+  isJsonObject(object) ? conditionsOf(object).get(type) : undefined;
+
+export const isTrue = (object: Json | undefined, type: string): boolean =>
+  textAt(conditionOf(object, type), "status") === "True";
+
+/** Since when it is as it is. */
+export const changedAt = (object: Json | undefined, type: string): number | null =>
+  momentAt(conditionOf(object, type), "lastTransitionTime");
+
+/** All that a condition tells. */
+export interface Condition {
+  readonly isTrue: boolean;
+  readonly isFalse: boolean;
+  readonly reason: string;
+  readonly message: string;
+  readonly since: number | null;
+}
+
+/** null where the object does not say. */
+export function conditionIn(object: Json | undefined, type: string): Condition | null {
+  const found = conditionOf(object, type);
+  if (found === undefined) return null;
+  const status = textAt(found, "status");
+  return {
+    ...{ isTrue: status === "True", isFalse: status === "False" },
+    ...{ reason: textAt(found, "reason"), message: textAt(found, "message").trim() },
+    since: momentAt(found, "lastTransitionTime"),
+  };
+}

@@ -1,0 +1,74 @@
+// Pods that a workload wants and the API server refuses to create, in its words.
+import { numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { conditionIn } from "./conditions.ts";
+import { nameOf } from "./named.ts";
+import { type Release, releaseOf } from "./release.ts";
+import { earliest } from "./times.ts";
+import { firstSeen, lastSeen, type World } from "./world.ts";
+
+export interface Uncreated {
+  /** At the top: the Deployment, not its ReplicaSet. */
+  readonly workload: KubeObject;
+  /** The API server's sentence. */
+  readonly said: string;
+  readonly since: number | null;
+  readonly missing: number;
+  /** The release whose pods are refused, if it began with it. */
+  readonly release: Release | null;
+}
+
+/** Controllers try again ever more rarely, at last each 17 minutes (client-go's default rate limiter). */
+const retryMs = 20 * 60_000;
+
+export function uncreated(world: World): readonly Uncreated[] {
+  const found = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"].flatMap(world.all).flatMap((controller) => {
+    const missing = missingOf(controller);
+    const told = missing > 0 ? refusalOf(world, controller) : null;
+    if (told === null) return [];
+    return [
+      { ...told, missing, workload: world.workload(controller), release: releaseOf(world, controller, told.since) },
+    ];
+  });
+  const known = new Set(found.map(({ workload }) => workload));
+  // A Deployment repeats what its ReplicaSets say, which may not have been read.
+  const alone = world.all("Deployment").flatMap((workload): readonly Uncreated[] => {
+    const failure = known.has(workload) ? null : conditionIn(workload, "ReplicaFailure");
+    if (failure?.isTrue !== true || failure.message === "") return [];
+    return [{ workload, said: failure.message, since: failure.since, missing: 1, release: null }];
+  });
+  return [...found, ...alone];
+}
+
+function missingOf(controller: KubeObject): number {
+  switch (textAt(controller, "kind")) {
+    case "DaemonSet": {
+      const [wanted, there] = [
+        ["status", "desiredNumberScheduled"],
+        ["status", "currentNumberScheduled"],
+      ] as const;
+      return numberAt(controller, 0, ...wanted) - numberAt(controller, 0, ...there);
+    }
+    case "Job": {
+      const isOver = ["Complete", "Failed", "Suspended"].some((type) => conditionIn(controller, type)?.isTrue === true);
+      return isOver ? 0 : numberAt(controller, 1, "spec", "parallelism") - numberAt(controller, 0, "status", "active");
+    }
+    default:
+      return numberAt(controller, 1, "spec", "replicas") - numberAt(controller, 0, "status", "replicas");
+  }
+}
+
+function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said" | "since"> | null {
+  const failure = conditionIn(controller, "ReplicaFailure");
+  const told = world
+    .events(nameOf(controller))
+    .filter((event) => textAt(event, "reason") === "FailedCreate" && world.at - lastSeen(event) < retryMs);
+  const since = earliest([...told.map(firstSeen), failure?.since ?? null]);
+  if (failure?.isTrue === true && failure.message !== "") return { said: failure.message, since };
+  const [last] = told;
+  return last === undefined ? null : { said: bare(textAt(last, "message")), since };
+}
+
+/** Without what the controller puts before it: “Error creating: ”, “create Pod web-0 in StatefulSet web failed error: ”. */
+const bare = (message: string): string =>
+  message.replace(/^(?:Error creating: |create Pod \S+ in StatefulSet \S+ failed error: )/i, "");

@@ -1,0 +1,33 @@
+// Custom resources, as far as they are alike: most operators keep a condition Ready.
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
+import { at, numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { conditionIn, conditionOf } from "./conditions.ts";
+
+export const isCustomApi = (apiVersion: string): boolean =>
+  apiVersion.includes("/") && !isBuiltInGroup(apiVersion.split("/")[0] ?? "");
+
+/** OpenKruise has a kind of the same name. */
+export const isArgoRollout = (object: KubeObject): boolean =>
+  object.kind === "Rollout" && textAt(object, "apiVersion").startsWith("argoproj.io/");
+
+/** It tells its own state. `logs` and `rollback` don't take it for a workload, so a finding about pods stays on what it made. */
+export const tellsItsState = (object: KubeObject): boolean =>
+  isCustomApi(textAt(object, "apiVersion")) && (isArgoRollout(object) || conditionOf(object, "Ready") !== undefined);
+
+const restingReasons = /^(?:Suspended|Paused|ReconcilePaused|Stopped|Hibernated|Completed|Succeeded|VMINotExists)$/i;
+
+/** It is not ready on purpose: switched off, finished, or being deleted. */
+export const isAtRest = (object: KubeObject): boolean =>
+  ["suspend", "suspended", "paused"].some((field) => at(object, "spec", field) === true) ||
+  textAt(object, "metadata", "deletionTimestamp") !== "" ||
+  restingReasons.test(conditionIn(object, "Ready")?.reason ?? "");
+
+export const isUnready = (object: KubeObject): boolean =>
+  conditionIn(object, "Ready")?.isFalse === true && !isAtRest(object);
+
+/** The condition is about an earlier spec. */
+export function isOutdated(object: KubeObject): boolean {
+  const generation = numberAt(object, 0, "metadata", "generation");
+  return numberAt(conditionOf(object, "Ready"), generation, "observedGeneration") < generation;
+}

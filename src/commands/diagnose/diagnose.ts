@@ -1,0 +1,106 @@
+// What is wrong, and since when: pure, from facts alone.
+
+import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+import { workloadState } from "../../kubernetes/health.ts";
+import { causes as known } from "./causes/index.ts";
+import { isArgoRollout } from "./custom.ts";
+import type { Facts } from "./facts.ts";
+import type { Finding } from "./finding.ts";
+import { isPastable } from "./pastable.ts";
+import { type Ranked, ranked, reachOf } from "./rank.ts";
+import { isAbout } from "./target.ts";
+import { earliest } from "./times.ts";
+import { unaffected } from "./unaffected.ts";
+import { withChanges } from "./used-changes.ts";
+import { type World, worldOf } from "./world.ts";
+
+export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
+  /** `unsure`: something fails, and no single cause is proven. */
+  readonly state: "failing" | "unsure" | "well";
+  readonly since: number | null;
+  /** The likeliest first. */
+  readonly causes: readonly Ranked[];
+  /** What may fail later. */
+  readonly risks: readonly Ranked[];
+  /** What was looked at around a failing workload and is well. */
+  readonly unaffected: readonly string[];
+  /** What a rollout of the target still waits for; null where none is under way. */
+  readonly rollout: string | null;
+  /** Kind → how many were looked at. */
+  readonly lookedAt: Readonly<Record<string, number>>;
+}
+
+/** From here on one cause is taken for proven. */
+const sureFrom = 70;
+/** A second cause this close leaves it open. */
+const closeBy = 15;
+
+export function diagnose(facts: Facts, causes = known): Diagnosis {
+  const world = worldOf(facts);
+  const found = causes.flatMap((cause) =>
+    cause.find(world).map((finding) => {
+      const next = finding.next.filter(isPastable);
+      return [cause, { ...withChanges(facts, finding), next, cause: cause.slug }] as const;
+    }),
+  );
+  // What has nothing to do with the target may be as loud as it likes.
+  const isTold = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
+  const about = ranked(world, found)
+    .map((one) => ({ ...one, explains: one.explains.filter(isTold), isRisk: one.isRisk || isSilenced(facts, one) }))
+    .filter((one) => isTold(one) || one.explains.length > 0);
+  const roots = about.filter(({ isRisk }) => !isRisk);
+  const [first, second] = roots;
+  const isSure = first !== undefined && first.weight >= sureFrom && (second === undefined || !isRival(first, second));
+  return {
+    at: facts.at,
+    target: facts.target,
+    unread: facts.unread,
+    state: first === undefined ? "well" : isSure ? "failing" : "unsure",
+    since: first === undefined ? null : earliest([first, ...first.explains].map(({ since }) => since)),
+    causes: roots,
+    risks: about.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),
+    unaffected: first === undefined ? [] : unaffected(world, facts.neighbours, about.flatMap(withEffects)),
+    rollout: rolloutOf(world),
+    lookedAt: counted(facts),
+  };
+}
+
+/** Somebody knows of it and has decided that it can wait: worth a look, and no cause. */
+const isSilenced = ({ signals }: Facts, { says }: Finding): boolean =>
+  signals.some((signal) => signal.isSilenced === true && signal.says === says);
+
+/** A risk that weighs less is told only when asked for. */
+const loudFrom = 50;
+const mostRisks = { short: 2, whole: 8 };
+
+export const risksToTell = ({ risks }: Diagnosis, isWhole: boolean): readonly Ranked[] =>
+  isWhole
+    ? risks.slice(0, mostRisks.whole)
+    : risks.filter(({ weight }) => weight >= loudFrom).slice(0, mostRisks.short);
+
+const withEffects = (one: Ranked): readonly Finding[] => [one, ...one.explains];
+
+function rolloutOf({ target, get }: World): string | null {
+  const workload = target === null ? undefined : get(target);
+  if (workload !== undefined && isArgoRollout(workload)) {
+    const state = rolloutState(workload);
+    return state.isStable || state.isAborted
+      ? null
+      : `Rollout ${target?.name} is not fully promoted. ${standingWords(state).slice(0, -1)}`;
+  }
+  if (workload === undefined || !["Deployment", "StatefulSet", "DaemonSet"].includes(String(workload.kind)))
+    return null;
+  const { health, says } = workloadState(workload);
+  return health === "progressing" ? says : null;
+}
+
+/** Two proven causes may both be true; two weak ones compete. */
+const isRival = (first: Ranked, second: Ranked): boolean =>
+  second.weight < sureFrom && first.weight - second.weight < closeBy;
+
+function counted({ objects }: Facts): Readonly<Record<string, number>> {
+  const kinds = objects.map((object) => String(object.kind)).filter((kind) => kind !== "Event");
+  return Object.fromEntries(
+    [...new Set(kinds)].sort().map((kind) => [kind, kinds.filter((one) => one === kind).length]),
+  );
+}

@@ -1,0 +1,70 @@
+// What was read of the world around a target: all that a verdict may rest on.
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Signal } from "../../core/ports/signals.ts";
+import type { Named } from "./named.ts";
+
+export interface Facts {
+  /** When they were read, in ms. */
+  readonly at: number;
+  /** What the question is about; null: the whole cluster. A kind `Namespace` means everything in it. */
+  readonly target: Named | null;
+  /** Whole objects with apiVersion and kind, Kubernetes events among them; their order never matters. */
+  readonly objects: readonly KubeObject[];
+  /** Named by others, looked up, and not there. */
+  readonly absent: readonly Named[];
+  readonly logs: readonly LogEnd[];
+  readonly certificates: readonly Certificate[];
+  readonly helmReleases: readonly HelmRelease[];
+  /** The other workloads of its namespace, as the watch caches know them. */
+  readonly neighbours: readonly Neighbour[];
+  readonly signals: readonly Signalled[];
+  /** The newest first; absent where nobody watched. */
+  readonly changes?: readonly UsedChange[];
+  /** What could not be read, each as a short sentence. */
+  readonly unread: readonly string[];
+}
+
+/** A release of Helm whose newest revision failed, or is pending for long. */
+export interface HelmRelease {
+  readonly namespace: string;
+  readonly name: string;
+  readonly revision: number;
+}
+
+export interface Neighbour {
+  readonly named: Named;
+  readonly isWell: boolean;
+}
+
+/** What an outside system says, and which one. */
+export interface Signalled extends Signal {
+  readonly source: string;
+}
+
+/** The last lines of a container, of its run before the last restart where it has one. */
+export interface LogEnd {
+  readonly pod: Named;
+  readonly container: string;
+  readonly text: string;
+}
+
+/** A change of a ConfigMap or Secret, and the pods that use it. */
+export interface UsedChange {
+  readonly object: Named;
+  readonly isDeletion: boolean;
+  /** In ms. */
+  readonly at: number;
+  /** null where nothing tells. */
+  readonly by: string | null;
+  readonly pods: readonly Named[];
+}
+
+/** What a certificate in a Secret tells everybody; its key is never read. */
+export interface Certificate {
+  readonly secret: Named;
+  /** DNS names that it is for. */
+  readonly names: readonly string[];
+  /** In ms. */
+  readonly notBefore: number;
+  readonly notAfter: number;
+}

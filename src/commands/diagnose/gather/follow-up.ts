@@ -1,0 +1,62 @@
+// What the first look shows to be in the way is looked at in turn. Nothing of it is read where all is well.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isAwaited, waitingInit } from "../awaited.ts";
+import { conditionOf, isTrue } from "../conditions.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import type { Gathering } from "./gathering.ts";
+import { aroundPods } from "./of-pods.ts";
+
+const most = 5;
+/** A kubelet writes its node's status every 5 minutes at least. */
+const silentMs = 6 * 60_000;
+
+export async function followUp(gathering: Gathering, now: number): Promise<void> {
+  const waiting = gathering.all("Pod").filter((pod) => textAt(conditionOf(pod, "PodScheduled"), "status") === "False");
+  const namespaces = new Set(waiting.map((pod) => textAt(pod, "metadata", "namespace")));
+  const claims = gathering.all("PersistentVolumeClaim").filter((one) => textAt(one, "status", "phase") === "Pending");
+  const crons = gathering.all("CronJob").filter((one) => listAt(one, "status", "active").length > 0);
+  await Promise.all([
+    awaited(gathering, now),
+    waiting.length === 0 ? [] : gathering.list({ kind: "Node", namespace: null }),
+    ...[...namespaces]
+      .slice(0, most)
+      .map((namespace) => gathering.list({ kind: "Event", namespace, fieldSelector: "reason=Preempted" })),
+    ...claims.slice(0, most).map((claim) => storageClassOf(gathering, claim)),
+    // What waits, or is left out on purpose, is told by normal events.
+    ...[...claims.slice(0, most), ...crons.slice(0, most)].map((one) => eventsAbout(gathering, one)),
+  ]);
+  const silent = gathering.all("Node").filter((node) => {
+    const beat = momentAt(conditionOf(node, "Ready"), "lastHeartbeatTime");
+    return isTrue(node, "Ready") && beat !== null && now - beat > silentMs;
+  });
+  const leases = silent.slice(0, most).map((node) => ({ ...nameOf(node), namespace: "kube-node-lease" }));
+  await Promise.all(leases.map((lease) => gathering.read({ ...lease, kind: "Lease" })));
+}
+
+/** What pods wait for in an init container may be a Job that gave up. */
+async function awaited(gathering: Gathering, now: number): Promise<void> {
+  const pods = gathering.all("Pod").filter((pod) => waitingInit(pod) !== undefined);
+  const namespaces = [...new Set(pods.map((pod) => nameOf(pod).namespace))].slice(0, most);
+  const jobs = (await Promise.all(namespaces.map((namespace) => gathering.list({ kind: "Job", namespace })))).flat();
+  const failed = jobs.filter((job) => isTrue(job, "Failed") && pods.some((pod) => isAwaited(job, pod)));
+  await Promise.all(
+    failed.slice(0, most).map(async (job) => {
+      const { namespace, name } = nameOf(job);
+      const labelSelector = `batch.kubernetes.io/job-name=${name}`;
+      await aroundPods(gathering, await gathering.list({ kind: "Pod", namespace, labelSelector }), now);
+    }),
+  );
+}
+
+async function storageClassOf(gathering: Gathering, claim: KubeObject): Promise<void> {
+  const named = { kind: "StorageClass", namespace: "", name: textAt(claim, "spec", "storageClassName") } as const;
+  if (named.name !== "" && !gathering.has(named)) await gathering.read(named);
+}
+
+async function eventsAbout(gathering: Gathering, object: KubeObject): Promise<void> {
+  const { kind, namespace, name } = nameOf(object);
+  const fieldSelector = `involvedObject.kind=${kind},involvedObject.name=${name}`;
+  await gathering.list({ kind: "Event", namespace, fieldSelector });
+}

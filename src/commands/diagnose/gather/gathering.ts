@@ -1,0 +1,257 @@
+// Reads objects for a diagnosis, all at once and within a time; what does not come is said, never waited for.
+import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
+import type { Clock } from "../../../core/ports/clock.ts";
+import type { Cluster, KubeTable } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Certificate, Facts, HelmRelease, LogEnd, Neighbour } from "../facts.ts";
+import { identityOf, keyOf, type Named, nameOf } from "../named.ts";
+
+/** The kinds that facts are made of, and where the server has them. */
+const apiVersions = {
+  Pod: "v1",
+  Node: "v1",
+  Service: "v1",
+  ConfigMap: "v1",
+  Secret: "v1",
+  ServiceAccount: "v1",
+  PersistentVolumeClaim: "v1",
+  ResourceQuota: "v1",
+  Event: "v1",
+  Namespace: "v1",
+  Deployment: "apps/v1",
+  ReplicaSet: "apps/v1",
+  StatefulSet: "apps/v1",
+  DaemonSet: "apps/v1",
+  Rollout: "argoproj.io/v1alpha1",
+  Job: "batch/v1",
+  CronJob: "batch/v1",
+  SparkApplication: "sparkoperator.k8s.io/v1beta2",
+  ScheduledSparkApplication: "sparkoperator.k8s.io/v1beta2",
+  Ingress: "networking.k8s.io/v1",
+  NetworkPolicy: "networking.k8s.io/v1",
+  EndpointSlice: "discovery.k8s.io/v1",
+  HorizontalPodAutoscaler: "autoscaling/v2",
+  PodDisruptionBudget: "policy/v1",
+  StorageClass: "storage.k8s.io/v1",
+  IngressClass: "networking.k8s.io/v1",
+  MutatingWebhookConfiguration: "admissionregistration.k8s.io/v1",
+  ValidatingWebhookConfiguration: "admissionregistration.k8s.io/v1",
+  APIService: "apiregistration.k8s.io/v1",
+  Certificate: "cert-manager.io/v1",
+  ExternalSecret: "external-secrets.io/v1",
+  Lease: "coordination.k8s.io/v1",
+} as const;
+export type FactKind = keyof typeof apiVersions;
+export const isFactKind = (kind: string): kind is FactKind => Object.hasOwn(apiVersions, kind);
+
+/** What clusters serve whose operator was not upgraded for a while. */
+const earlier: Partial<Readonly<Record<FactKind, string>>> = { ExternalSecret: "external-secrets.io/v1beta1" };
+
+/** More of one kind than these are not read: a diagnosis is about what fails, and that is found by then. */
+const most = 500;
+
+export interface Wanted {
+  readonly kind: FactKind;
+  readonly namespace: string | null;
+  readonly labelSelector?: string;
+  readonly fieldSelector?: string;
+}
+
+export class Gathering {
+  readonly #cluster: Cluster;
+  readonly #objects = new Map<string, KubeObject>();
+  readonly #asked = new Set<string>();
+  readonly #absent = new Map<string, Named>();
+  readonly #logs: LogEnd[] = [];
+  readonly #certificates = new Map<string, Certificate>();
+  readonly helmReleases: HelmRelease[] = [];
+  /** What was not read on purpose, a sentence each. */
+  readonly leftOut: string[] = [];
+  #neighbours: readonly Neighbour[] = [];
+  readonly #forbidden = new Set<string>();
+  readonly #silent = new Set<string>();
+  readonly #late: Promise<"late">;
+  readonly #over = new AbortController();
+
+  constructor(cluster: Cluster, clock: Clock, mostMs: number) {
+    this.#cluster = cluster;
+    this.#late = clock.wait(mostMs, this.#over.signal).then(() => "late");
+  }
+
+  add(objects: readonly KubeObject[]): void {
+    for (const object of objects) {
+      this.#asked.add(keyOf(nameOf(object)));
+      this.#objects.set(identityOf(object), object);
+    }
+  }
+
+  /** Whether it was read, or is being read now. */
+  has(named: Named): boolean {
+    return this.#asked.has(keyOf(named));
+  }
+
+  /** What was read of a kind until now. */
+  all(kind: FactKind): readonly KubeObject[] {
+    return [...this.#objects.values()].filter((object) => object.kind === kind);
+  }
+
+  get logs(): readonly LogEnd[] {
+    return this.#logs;
+  }
+
+  get certificates(): readonly Certificate[] {
+    return [...this.#certificates.values()];
+  }
+
+  /** What was named, looked up, and is not there. */
+  get absent(): readonly Named[] {
+    return [...this.#absent.values()];
+  }
+
+  /** By what is known of the cluster: to ask for a kind that it lacks would read its discovery anew. */
+  async serves(kind: FactKind): Promise<boolean> {
+    const kinds = await this.#inTime("", () => this.#cluster.kinds());
+    return kinds?.some((one) => one.kind === kind) ?? false;
+  }
+
+  async list({ kind, ...query }: Wanted): Promise<readonly KubeObject[]> {
+    const found = await this.#inTime(plural(kind), async () => {
+      const known = await this.#served(kind);
+      return isRefusal(known) ? known : await this.#cluster.shared.list({ ...query, kind: known, limit: most });
+    });
+    if (found === null) return [];
+    this.add(found.items);
+    return found.items;
+  }
+
+  async read(named: Named & { readonly kind: FactKind }): Promise<KubeObject | null> {
+    this.#asked.add(keyOf(named));
+    const found = await this.#inTime(plural(named.kind), async () => {
+      const kind = await this.#served(named.kind);
+      if (isRefusal(kind)) return kind;
+      const place = { cluster: this.#cluster.info.name, kind, name: named.name };
+      const object = await this.#cluster.shared.read({ ...place, namespace: kind.namespaced ? named.namespace : null });
+      return isRefusal(object) ? object : { object };
+    });
+    if (found === null) return null;
+    if (found.object === null) this.#absent.set(keyOf(named), named);
+    else this.add([found.object]);
+    return found.object;
+  }
+
+  /** The read that all others follow from, within the same time. After a refusal nothing more is gathered. */
+  async first<T extends object>(ask: Promise<T | Refusal>, late: () => Refusal): Promise<T | Refusal> {
+    const answer = await Promise.race([ask, this.#late]);
+    if (answer === "late" || isRefusal(answer)) this.#over.abort();
+    return answer === "late" ? late() : answer;
+  }
+
+  /** An object of any kind, which is not yet a fact; null where it can't be read. */
+  async peek(apiVersion: string, { kind: word, namespace, name }: Named): Promise<KubeObject | null> {
+    const found = await this.#inTime("", async () => {
+      const kind = await this.#cluster.kindOfManifest(apiVersion, word);
+      if (isRefusal(kind)) return kind;
+      const place = { cluster: this.#cluster.info.name, kind, name, namespace: kind.namespaced ? namespace : null };
+      const object = await this.#cluster.shared.read(place);
+      return isRefusal(object) ? object : { object };
+    });
+    return found?.object ?? null;
+  }
+
+  /** What the certificate in a Secret says to everybody. */
+  async certificate(secret: Named): Promise<void> {
+    const found = await this.#inTime("certificates", async () => {
+      const kind = await this.#served("Secret");
+      if (isRefusal(kind)) return kind;
+      const certificate = await this.#cluster.certificateIn({ ...secret, cluster: this.#cluster.info.name, kind });
+      return isRefusal(certificate) ? certificate : { certificate };
+    });
+    if (found?.certificate) this.#certificates.set(keyOf(secret), { secret, ...found.certificate });
+    else if (found !== null) await this.read({ ...secret, kind: "Secret" });
+  }
+
+  /** How the workloads of a namespace are, from the watch caches. */
+  async neighbours(namespace: string): Promise<void> {
+    const seen = await this.#inTime("", async () => {
+      const overview = await this.#cluster.lookOver({ kind: "namespace", namespace });
+      return overview ?? { workloads: [] };
+    });
+    this.#neighbours = (seen?.workloads ?? []).map(({ object, health }) => ({
+      named: { kind: object.kind.kind, namespace, name: object.name },
+      isWell: health === "healthy",
+    }));
+  }
+
+  /** Only names and columns, of what is large and none of our business; nothing where it may not be listed. */
+  async rows({ kind, ...query }: Wanted): Promise<KubeTable["rows"]> {
+    const found = await this.#inTime("", async () => {
+      const known = await this.#served(kind);
+      return isRefusal(known) ? known : await this.#cluster.shared.table({ ...query, kind: known, limit: most });
+    });
+    return found?.rows ?? [];
+  }
+
+  /** The end of what a container said, before its last restart if it had one. */
+  async log(pod: Named, container: string, previous: boolean, tailLines = 60): Promise<void> {
+    const { namespace, name } = pod;
+    const read = (earlier: boolean) =>
+      this.#cluster.shared.logs({
+        namespace,
+        pod: name,
+        container,
+        previous: earlier,
+        tailLines,
+        limitBytes: Math.max(64_000, tailLines * 1_000),
+      });
+    const log = await this.#inTime("logs", async () => {
+      const first = await read(previous);
+      // The kubelet may have removed the earlier container already.
+      return isRefusal(first) && previous && first.code !== "cluster-forbids" ? await read(false) : first;
+    });
+    if (log !== null) this.#logs.push({ pod, container, text: log.text });
+  }
+
+  facts(about: Pick<Facts, "at" | "target">): Omit<Facts, "signals" | "changes"> {
+    this.#over.abort();
+    const those = (names: ReadonlySet<string>) => [...names].sort().join(", ");
+    return {
+      ...about,
+      objects: [...this.#objects.values()],
+      absent: [...this.#absent.values()],
+      // Secrets were read beside them, and programs print what they are given.
+      logs: this.#logs.map((one) => ({ ...one, text: this.#cluster.hide(one.text) })),
+      certificates: this.certificates,
+      helmReleases: this.helmReleases,
+      neighbours: this.#neighbours,
+      unread: [
+        ...this.leftOut,
+        ...(this.#forbidden.size === 0 ? [] : [`You may not read: ${those(this.#forbidden)}.`]),
+        ...(this.#silent.size === 0 ? [] : [`No answer: ${those(this.#silent)}.`]),
+      ],
+    };
+  }
+
+  async #served(kind: FactKind): Promise<Kind | Refusal> {
+    const known = await this.#cluster.kindOfManifest(apiVersions[kind], kind);
+    const before = earlier[kind];
+    return isRefusal(known) && before !== undefined ? await this.#cluster.kindOfManifest(before, kind) : known;
+  }
+
+  /** null for what was refused or comes too late, which is then said, unless it has no name. */
+  async #inTime<T extends object>(what: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
+    const answer = await Promise.race([ask(), this.#late]);
+    if (what === "") return answer === "late" || isRefusal(answer) ? null : answer;
+    if (answer === "late") this.#silent.add(what);
+    else if (!isRefusal(answer)) return answer;
+    else if (answer.code === "cluster-forbids") this.#forbidden.add(what);
+    // A log that is gone is no news, nor is a kind that the cluster does not have.
+    else if (what !== "logs" && answer.code !== "no-such-kind") this.#silent.add(what);
+    return null;
+  }
+}
+
+/** “config maps”, as people say it. */
+const plural = (kind: FactKind): string => {
+  const words = kind.replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase();
+  return /s$/.test(words) ? `${words}es` : `${words}s`;
+};

@@ -1,0 +1,41 @@
+// What changed of late in the ConfigMaps and Secrets that the pods of a diagnosis use.
+import type { Clock } from "../../../core/ports/clock.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { UsedChange } from "../facts.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
+import { settingsUsedBy } from "../../cluster/workloads/settings-used.ts";
+import type { Read } from "./collect.ts";
+
+/** It is kept in memory: only what the person may list may have to be asked for. */
+const mostMs = 1_000;
+
+/** Nothing where that can't be known in time: a diagnosis stands without it. */
+export async function usedChanges(
+  cluster: Cluster,
+  clock: Clock,
+  { objects }: Pick<Read, "objects">,
+): Promise<readonly UsedChange[]> {
+  const users = new Map<string, { readonly object: Named; readonly pods: Named[] }>();
+  for (const pod of objects.filter(({ kind }) => kind === "Pod"))
+    for (const object of settingsUsedBy(pod)) {
+      const known = users.get(keyOf(object));
+      if (known === undefined) users.set(keyOf(object), { object, pods: [nameOf(pod)] });
+      else known.pods.push(nameOf(pod));
+    }
+  if (users.size === 0) return [];
+  const about = [...users.values()].map(({ object }) => object);
+  const over = new AbortController();
+  const seen = await Promise.race([
+    cluster.changes({ since: 0, namespace: null, about }),
+    clock.wait(mostMs, over.signal).then(() => null),
+  ]);
+  over.abort();
+  if (seen === null || isRefusal(seen)) return [];
+  return seen.changes.map((change) => ({
+    object: change,
+    isDeletion: change.what === "deleted",
+    ...{ at: change.at, by: change.request === null ? change.by : `Request ${change.request}` },
+    pods: users.get(keyOf(change))?.pods ?? [],
+  }));
+}

@@ -1,0 +1,66 @@
+// What ingresses name: services, certificates, classes; and who makes what is missing.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { nearest } from "../../../core/text/nearest.ts";
+import { type Named, nameOf } from "../named.ts";
+import { backendsOf, selects, templateLabels } from "../world.ts";
+import type { FactKind, Gathering } from "./gathering.ts";
+
+/** Of a namespace with hundreds, some are enough. */
+const most = 10;
+
+export async function aroundIngresses(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+  const asked = gathering.all("Ingress").filter((ingress) => isAsked(gathering, ingress, target));
+  const named = new Map(
+    asked.slice(0, most).flatMap((one) => namesIn(one).map((each) => [`${each.kind} ${each.name}`, each])),
+  );
+  await Promise.all(
+    [...named.values()].map((one) =>
+      one.kind === "Secret" ? gathering.certificate(one) : gathering.has(one) ? null : gathering.read(one),
+    ),
+  );
+  await makers(gathering, now);
+}
+
+/** Asked about a workload, only ingresses that lead to it matter. */
+function isAsked(gathering: Gathering, ingress: KubeObject, target: Named | null): boolean {
+  if (target === null || target.kind === "Namespace" || target.kind === "Ingress") return true;
+  const { namespace } = nameOf(ingress);
+  const backends = backendsOf(ingress);
+  // It may be meant by a name that is nearly right.
+  if (nearest(target.name, backends).length > 0) return true;
+  const labels = [
+    ...gathering.all("Pod").map(labelsOf),
+    ...[...gathering.all("Deployment"), ...gathering.all("StatefulSet")].map(templateLabels),
+  ];
+  return gathering
+    .all("Service")
+    .filter((service) => nameOf(service).namespace === namespace && backends.includes(nameOf(service).name))
+    .some((service) => labels.some((one) => selects(service, one)));
+}
+
+function namesIn(ingress: KubeObject): readonly (Named & { readonly kind: FactKind })[] {
+  const { namespace } = nameOf(ingress);
+  return [
+    ...backendsOf(ingress).map((name) => ({ kind: "Service" as const, namespace, name })),
+    ...listAt(ingress, "spec", "tls").map((tls) => ({
+      kind: "Secret" as const,
+      namespace,
+      name: textAt(tls, "secretName"),
+    })),
+    { kind: "IngressClass" as const, namespace: "", name: textAt(ingress, "spec", "ingressClassName") },
+  ].filter(({ name }) => name !== "");
+}
+
+/** cert-manager and External Secrets say why a Secret is not there. */
+async function makers(gathering: Gathering, now: number): Promise<void> {
+  const missing = gathering.absent.filter(({ kind }) => kind === "Secret").map(({ namespace }) => namespace);
+  const expired = gathering.certificates.filter(({ notAfter }) => notAfter < now).map(({ secret }) => secret.namespace);
+  const namespaces = [...new Set([...missing, ...expired])].slice(0, 3);
+  await Promise.all(
+    namespaces.flatMap((namespace) => [
+      gathering.list({ kind: "Certificate", namespace }),
+      gathering.list({ kind: "ExternalSecret", namespace }),
+    ]),
+  );
+}

@@ -1,0 +1,49 @@
+// Spark applications in what was asked about, with the pods, events and driver logs of those that may be in trouble.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { type Named, nameOf } from "../named.ts";
+import { sparkContainer } from "../spark/exits.ts";
+import { isUnsettled } from "../spark/runs.ts";
+import { appLabel, driverOf, hasFailed, newestFirst, scheduleOf } from "../../../kubernetes/spark/application.ts";
+import type { Gathering } from "./gathering.ts";
+import { aroundPods } from "./of-pods.ts";
+
+const mostRuns = 8;
+/** Spark's stack traces and its shutdown stand between the reason and the end. */
+const logLines = 400;
+
+export async function aroundSpark(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+  const isSchedule = target?.kind === "ScheduledSparkApplication";
+  if ((target === null || target.kind === "Namespace" || isSchedule) && (await gathering.serves("SparkApplication"))) {
+    const namespace = target === null ? null : target.namespace || target.name;
+    await Promise.all([
+      gathering.list({ kind: "SparkApplication", namespace }),
+      isSchedule ? [] : gathering.list({ kind: "ScheduledSparkApplication", namespace }),
+    ]);
+  }
+  const runs = gathering
+    .all("SparkApplication")
+    .filter((app) => isUnsettled(app) && (!isSchedule || scheduleOf(app) === target.name))
+    .toSorted((a, b) => Number(hasFailed(b)) - Number(hasFailed(a)) || newestFirst(a, b));
+  if (runs.length > mostRuns)
+    gathering.leftOut.push(`Only ${mostRuns} of ${runs.length} Spark runs were looked at closely.`);
+  await Promise.all(runs.slice(0, mostRuns).map((app) => aroundRun(gathering, app, now)));
+}
+
+async function aroundRun(gathering: Gathering, app: KubeObject, now: number): Promise<void> {
+  const { namespace, name } = nameOf(app);
+  const [pods] = await Promise.all([
+    gathering.list({ kind: "Pod", namespace, labelSelector: `${appLabel}=${name}` }),
+    gathering.list({
+      kind: "Event",
+      namespace,
+      fieldSelector: `involvedObject.name=${name},reason=SparkExecutorFailed`,
+    }),
+  ]);
+  const waiting = pods.filter((pod) => textAt(pod, "status", "phase") === "Pending");
+  const driver = pods.find((pod) => nameOf(pod).name === driverOf(app) && !waiting.includes(pod));
+  await Promise.all([
+    aroundPods(gathering, waiting, now),
+    driver && gathering.log(nameOf(driver), sparkContainer(driver)?.name ?? "", false, logLines),
+  ]);
+}

@@ -1,0 +1,202 @@
+// A diagnosis for a phone at night: what and since when, the causes with their way out, then what is well.
+
+import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
+import { bold, code, message, time } from "../../../core/messages/message.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+import { type Diagnosis, risksToTell } from "../diagnose.ts";
+import type { Next } from "../finding.ts";
+import { keyOf, type Named } from "../named.ts";
+import type { Ranked } from "../rank.ts";
+import { commandOf, typed } from "./command.ts";
+import { isFactKind } from "./gathering.ts";
+import { checksOf, checksTitle } from "./tell-apart.ts";
+
+interface Told {
+  readonly cluster: string;
+  /** With all evidence and its weights. */
+  readonly isWhole: boolean;
+}
+
+/** Nobody reads on beyond these at night. */
+const shown = 3;
+
+export function render(diagnosis: Diagnosis, told: Told): Message {
+  const { causes, since, state, at } = diagnosis;
+  const what = titleOf(diagnosis, told.cluster);
+  if (state === "well") return well(diagnosis, told, what);
+  const failing = failingOf(diagnosis) ?? what;
+  const headline = `${failing} ${state === "failing" ? "is failing" : "may be failing"}`;
+  const parts: Part[] = [
+    {
+      ...{ kind: "text", icon: state === "failing" ? "stop" : "warn" },
+      text: [bold(headline), ...(since === null ? [] : [" since ", time(since), ` (${ago(at - since)})`])],
+    },
+    ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
+    ...causes
+      .slice(0, told.isWhole ? 10 : shown)
+      .flatMap((cause, index) => causeParts(cause, index, { ...told, isTold: isNamed(diagnosis, cause) })),
+    ...toTellApart(diagnosis, told),
+    ...(told.isWhole ? [] : [{ kind: "buttons" as const, buttons: [howIKnow(diagnosis, told)] }]),
+  ];
+  if (causes.length > shown && !told.isWhole)
+    parts.push({
+      kind: "small",
+      text: [`${causes.length - shown} more. All: `, code(`/ops ${again(diagnosis, told)}`)],
+    });
+  parts.push(...others(diagnosis, told));
+  return message(`${headline}${causes[0] === undefined ? "" : `: ${causes[0].says}`}`, parts);
+}
+
+function toTellApart(diagnosis: Diagnosis, { cluster }: Told): readonly Part[] {
+  const checks = checksOf(diagnosis, cluster);
+  if (checks.length === 0) return [];
+  return [
+    { kind: "text", text: [bold(checksTitle(diagnosis))] },
+    ...checks.map(
+      ({ number, question, command }): Part => ({
+        kind: "text",
+        text: [`For ${number}: ${question} `, code(`/ops ${command}`)],
+      }),
+    ),
+    {
+      kind: "buttons",
+      buttons: checks.map(({ number, command }) => ({
+        action: "run-command",
+        label: `Check ${number}`,
+        value: command,
+      })),
+    },
+  ];
+}
+
+/** The headline says already what the cause is about. */
+const isNamed = (diagnosis: Diagnosis, { on }: Ranked): boolean =>
+  failingOf(diagnosis) !== null || (diagnosis.target !== null && keyOf(diagnosis.target) === keyOf(on));
+
+function well(diagnosis: Diagnosis, told: Told, what: string): Message {
+  const { rollout, risks, target } = diagnosis;
+  // Somebody who asks why it is down must not read that it looks well.
+  const isOff = risks.some(
+    ({ cause, object }) => cause === "scaled-to-zero" && target !== null && keyOf(object) === keyOf(target),
+  );
+  const usual = rollout === null ? "looks well" : "is rolling out, and nothing is wrong so far";
+  const says = isOff ? "is scaled to 0" : usual;
+  const parts: Part[] = [
+    { kind: "heading", icon: isOff ? "warn" : rollout === null ? "ok" : "wait", text: `${what} ${says}` },
+    ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${upper(rollout)}.`] }]),
+    { kind: "small", text: [`Looked at ${lookedAt(diagnosis)}.`] },
+    ...others(diagnosis, told),
+  ];
+  return message(`${what} ${says}.`, parts);
+}
+
+function causeParts(
+  cause: Ranked,
+  index: number,
+  { isTold, ...told }: Told & { readonly isTold: boolean },
+): readonly Part[] {
+  const on = isTold || cause.says.includes(cause.on.name) ? [] : [bold(shortName(cause.on)), ": "];
+  const says: Text = [`${index + 1}. `, ...on, on.length === 0 ? upper(cause.says) : cause.says];
+  const evidence = told.isWhole
+    ? cause.evidence.map(({ says: one, weight }) => `${one} (${weight})`)
+    : cause.evidence
+        .filter((one) => one.isSaid !== true)
+        .map((one) => one.says)
+        .slice(0, 3);
+  const harmed = cause.explains.map((one) => one.says);
+  return [
+    { kind: "text", text: says },
+    ...evidence.map((one): Part => ({ kind: "small", text: [one] })),
+    ...(told.isWhole && harmed.length > 0
+      ? [{ kind: "small" as const, text: [`Explains: ${harmed.join("; ")}.`] }]
+      : []),
+    ...waysOut(cause, told.cluster),
+  ];
+}
+
+function waysOut({ next }: Ranked, cluster: string): readonly Part[] {
+  const buttons = next.flatMap((one) => buttonOf(one, cluster));
+  return [
+    ...next.flatMap((one): readonly Part[] =>
+      one.kind === "run"
+        ? []
+        : [
+            { kind: "text", text: [one.says] },
+            ...(one.paste === undefined ? [] : [{ kind: "code" as const, text: one.paste }]),
+          ],
+    ),
+    ...(buttons.length === 0 ? [] : [{ kind: "buttons" as const, buttons }]),
+  ];
+}
+
+function buttonOf(next: Next, cluster: string): readonly Button[] {
+  if (next.kind !== "run") return [];
+  return [{ action: "run-command", label: next.label, value: commandOf(next, cluster) }];
+}
+
+function others(diagnosis: Diagnosis, { isWhole, cluster }: Told): readonly Part[] {
+  const { unaffected, unread } = diagnosis;
+  const told = risksToTell(diagnosis, isWhole);
+  return [
+    ...(unaffected.length === 0 ? [] : [{ kind: "small" as const, text: [`Not affected: ${unaffected.join(", ")}.`] }]),
+    ...told.flatMap((risk): readonly Part[] => [
+      { kind: "small", text: [`Worth a look: ${risk.says}.`] },
+      ...waysOut(risk, cluster),
+    ]),
+    ...unread.map((one): Part => ({ kind: "small", text: [one] })),
+  ];
+}
+
+/** What people ask about; the rest was read to explain it. */
+const countedKinds: readonly (readonly [string, readonly string[]])[] = [
+  ["workload", ["Deployment", "Rollout", "StatefulSet", "DaemonSet", "Job", "CronJob"]],
+  ["Spark application", ["SparkApplication", "ScheduledSparkApplication"]],
+  ["pod", ["Pod"]],
+  ["service", ["Service"]],
+  ["ingress", ["Ingress"]],
+  ["volume", ["PersistentVolumeClaim"]],
+  ["node", ["Node"]],
+];
+
+function lookedAt({ lookedAt: counts, target }: Diagnosis): string {
+  const words = countedKinds.flatMap(([word, kinds]) => {
+    const count = kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0);
+    const plural = word.endsWith("s") ? `${word}es` : `${word}s`;
+    return count === 0 ? [] : [`${count} ${count === 1 ? word : plural}`];
+  });
+  if (target !== null && !isFactKind(target.kind)) return "its condition Ready";
+  return words.length === 0 ? "what runs there, which is nothing" : words.join(", ");
+}
+
+/** Asked about a namespace or a cluster, people want to know which part; null where it is the target, or many. */
+function failingOf({ target, causes }: Diagnosis): string | null {
+  if (target !== null && target.kind !== "Namespace" && target.kind !== "Node") return null;
+  const isTarget = (named: Named) => target !== null && keyOf(named) === keyOf(target);
+  const names = [...new Set(causes.map(({ object, on }) => shortName(isTarget(object) ? object : on)))];
+  return names.length === 1 ? (names[0] ?? null) : null;
+}
+
+const shortName = ({ namespace, name }: Named): string => (namespace === "" ? name : `${namespace}/${name}`);
+
+const howIKnow = (diagnosis: Diagnosis, told: Told): Button => ({
+  action: "run-command",
+  label: "How I know",
+  value: again(diagnosis, told),
+});
+
+const titleOf = ({ target }: Diagnosis, cluster: string): string =>
+  target === null
+    ? cluster
+    : target.namespace === ""
+      ? `${target.name} on ${cluster}`
+      : `${target.namespace}/${target.name}`;
+
+function again({ target }: Diagnosis, { cluster }: Told): string {
+  return `diagnose ${target === null ? `${cluster}:` : typed(target, cluster)} --why`;
+}
+
+/** Whole minutes: nobody compares seconds at night. */
+const ago = (ms: number): string =>
+  ms < 60_000 ? "less than a minute" : durationText(Math.floor(ms / 60_000) * 60_000);
+
+const upper = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

@@ -1,0 +1,68 @@
+// What outside systems say about a target, each within its time; who does not answer is named.
+
+import { formatUnknownCluster } from "../../../core/config/cluster-scope.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import type { Signal, SignalPlace } from "../../../core/ports/signals.ts";
+import type { SignalServer } from "../../../core/ports/systems.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { waitingFor } from "../../../core/async/waiting.ts";
+import type { Signalled } from "../facts.ts";
+import { podsOf } from "../../../kubernetes/pod-names.ts";
+
+export interface Told {
+  readonly signals: readonly Signalled[];
+  readonly unread: readonly string[];
+}
+
+/** With what is read of the cluster at the same time, the answer is whole within three seconds. */
+const mostMs = 2_500;
+/** What happened before is hardly behind what is wrong now. */
+const backMs = 3_600_000;
+const maxUnknown = 3;
+
+export async function signalsAbout(
+  { systems, clock }: Pick<Ports, "systems" | "clock">,
+  target: Target,
+  { cluster, zone }: { readonly cluster: string; readonly zone: string },
+): Promise<Told> {
+  const untilMs = clock.now();
+  const place = { ...placeOf(target), cluster, zone, fromMs: untilMs - backMs, untilMs };
+  const over = new AbortController();
+  const late = clock.wait(mostMs, over.signal).then(() => null);
+  const servers = systems.signals().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
+  const asked = await Promise.all(servers.map((server) => askOne(server, place, late)));
+  over.abort();
+  return { signals: asked.flatMap(({ signals }) => signals), unread: asked.flatMap(({ unread }) => unread) };
+}
+
+async function askOne(
+  { signals, title, system }: SignalServer,
+  place: SignalPlace,
+  late: Promise<null>,
+): Promise<Told> {
+  const found = await waitingFor(title, Promise.race([signals.about(place), late]));
+  if (found === null) return { signals: [], unread: [`${title} did not answer in time.`] };
+  if (isRefusal(found)) return { signals: [], unread: [found.message] };
+  const own = found.filter(({ alert }) => alert === undefined || alert.cluster === place.cluster);
+  return { signals: own.map((one) => ({ ...one, source: title })), unread: unknownAlerts(found, place, system) };
+}
+
+/** They may be about the target, so they are named, but they are no evidence. */
+function unknownAlerts(found: readonly Signal[], { workload }: SignalPlace, section: string): readonly string[] {
+  const lines = found.flatMap(({ alert, isSilenced }) => {
+    if (alert?.unknownCluster === undefined || isSilenced) return [];
+    if (workload !== null && (alert.workload ?? workload) !== workload) return [];
+    const why = formatUnknownCluster(alert.unknownCluster, section);
+    return [`Alert ${alert.name} is left out: its cluster is unknown. ${why}`];
+  });
+  return [...new Set(lines)].slice(0, maxUnknown);
+}
+
+function placeOf(target: Target): Pick<SignalPlace, "namespace" | "workload" | "pods"> {
+  if (target.kind === "namespace") return { namespace: target.namespace, workload: null, pods: null };
+  if (target.kind !== "object" || target.object.namespace === null)
+    return { namespace: null, workload: null, pods: null };
+  const { object } = target;
+  return { namespace: object.namespace, workload: object.name, pods: podsOf(object) };
+}

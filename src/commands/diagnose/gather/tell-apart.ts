@@ -1,0 +1,60 @@
+// What would decide an unsure verdict: for each possible cause a question, and a command that only reads and answers it.
+import type { Diagnosis } from "../diagnose.ts";
+import type { Named } from "../named.ts";
+import type { Ranked } from "../rank.ts";
+import { commandOf, typed } from "./command.ts";
+
+export interface Check {
+  /** Of the cause in the list, from 1. */
+  readonly number: number;
+  /** A yes speaks for the cause. */
+  readonly question: string;
+  readonly command: string;
+}
+
+const most = 3;
+
+const questions: Readonly<Record<string, (name: string) => string>> = {
+  logs: (name) => `Does the log of ${name} show errors since it began?`,
+  top: (name) => `Is ${name} close to its limits?`,
+  events: (name) => `Does ${name} have warnings since it began?`,
+  describe: (name) => `Does the state of ${name} show it too?`,
+  diagnose: (name) => `Is ${name} failing itself?`,
+  changes: (name) => `Did ${name} change shortly before it began?`,
+};
+
+const withLogs = ["Deployment", "StatefulSet", "DaemonSet", "Job", "Pod"];
+
+/** No two are the same command: that would tell nothing apart. */
+export function checksOf({ state, causes }: Diagnosis, cluster: string): readonly Check[] {
+  if (state !== "unsure") return [];
+  const checks: Check[] = [];
+  for (const [index, cause] of causes.slice(0, most).entries()) {
+    const fresh = looksAt(cause, cluster).find(({ command }) => checks.every((one) => one.command !== command));
+    if (fresh !== undefined) checks.push({ number: index + 1, ...fresh });
+  }
+  return checks;
+}
+
+export const checksTitle = ({ causes }: Diagnosis): string =>
+  causes.length > 1 ? "To tell them apart:" : "To confirm it:";
+
+/** What the cause itself offers to read comes first. */
+function looksAt({ cause, next, on: named }: Ranked, cluster: string): readonly Omit<Check, "number">[] {
+  const look = (verb: string, { name }: Named, command: string) => {
+    const question = questions[verb]?.(name || cluster);
+    return question === undefined ? [] : [{ question, command }];
+  };
+  // An alert's labels may name what the cluster does not have.
+  const isByLabels = cause === "alert-fires" && named.namespace !== "";
+  const on = isByLabels ? { kind: "Namespace", namespace: "", name: named.namespace } : named;
+  const isPlace = on.kind === "Namespace" || on.kind === "Cluster";
+  const usual = [
+    ...(cause === "requests-fail" && withLogs.includes(on.kind) ? ["logs"] : []),
+    ...(isPlace ? ["events", "changes"] : ["describe", "events", "changes"]),
+  ];
+  return [
+    ...next.flatMap((one) => (one.kind === "run" ? look(one.verb, one.on, commandOf(one, cluster)) : [])),
+    ...usual.flatMap((verb) => look(verb, on, `${verb} ${typed(on, cluster)}`)),
+  ];
+}

@@ -1,0 +1,28 @@
+// Whom a policy rule denies `logs`, a diagnosis does not show them either.
+import type { Target } from "../../../core/verbs/params.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal, refuse } from "../../../core/refusal.ts";
+
+/** The same clusters, without logs where a rule denies them for any of the target. */
+export async function asPolicyLets(
+  { clusters, policy }: Pick<Ports, "clusters" | "policy">,
+  target: Target,
+  person: Person,
+): Promise<Clusters> {
+  const question = await policy.suppose({ verb: "logs", target, args: {}, gains: null }, person);
+  const decision = isRefusal(question) ? question : await policy.decide(question);
+  // Whom no rule lets use `logs` by name was let use `diagnose` by one that knows what it shows.
+  if (!isRefusal(decision) && (decision.kind !== "deny" || decision.code === "no-rule")) return clusters;
+  const denied = refuse("cluster-forbids", "A policy rule denies logs.", "To see which: `/ops can-i logs`");
+  return {
+    ...clusters,
+    get: (name) => {
+      const cluster = clusters.get(name);
+      if (cluster === null) return null;
+      const logs = async () => denied;
+      return { ...cluster, logs, shared: { ...cluster.shared, logs } };
+    },
+  };
+}

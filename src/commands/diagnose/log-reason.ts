@@ -1,0 +1,34 @@
+// The line of a log that says why a program ended.
+
+import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
+import { withoutColours } from "../../core/text/without-colours.ts";
+import { brief } from "./brief.ts";
+
+/** Where programs put the reason: the last such line before the stack trace. */
+const telling = /panic|fatal|error|exception|not set|missing|refused|denied|no such|cannot|can't|failed|invalid/i;
+const trace = /^\s+at |^\s*\.\.\. \d+ more|^goroutine \d+|^\t|^\s*File "|^Traceback|^main\.|^\s*\^/;
+/** What stands before the reason itself. */
+const preface =
+  /^(?:\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*)?(?:\[?(?:error|fatal|panic|critical|err)\]?[:\s]\s*|Exception in thread "[^"]*"\s*)*/i;
+
+const longest = 160;
+
+/** "" where no line tells. */
+export function reasonIn(log: string): string {
+  const lines = withoutColours(log)
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== "" && !trace.test(line));
+  const last = lines.findLast((line) => telling.test(line));
+  if (last === undefined) return "";
+  return brief((fromJson(last) ?? last).replace(preface, "").replaceAll(/\s+/g, " ").trim(), longest);
+}
+
+/** Structured lines say it in one of these. */
+function fromJson(line: string): string | null {
+  if (!line.startsWith("{")) return null;
+  const said = tryJson(line);
+  if (!isJsonObject(said)) return null;
+  const words = [textAt(said, "msg") || textAt(said, "message"), textAt(said, "error") || textAt(said, "err")];
+  return words.filter((word) => word !== "").join(": ") || null;
+}

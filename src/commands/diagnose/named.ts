@@ -1,0 +1,28 @@
+// Objects of one cluster by name, as facts, findings and evidence point to them.
+import { textAt } from "../../core/json/json.ts";
+import { kept } from "../../core/async/kept.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+
+export interface Named {
+  readonly kind: string;
+  /** "" for kinds that are in no namespace. */
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export const nameOf = kept(
+  (object: KubeObject): Named => ({
+    kind: textAt(object, "kind"),
+    namespace: textAt(object, "metadata", "namespace"),
+    name: textAt(object, "metadata", "name"),
+  }),
+);
+
+/** `Pod shop/checkout-abc`: the same for the same object. */
+export const keyOf = ({ kind, namespace, name }: Named): string =>
+  `${kind} ${namespace === "" ? name : `${namespace}/${name}`}`;
+
+/** Tells apart objects that had the same name one after the other, too. */
+export const identityOf = kept(
+  (object: KubeObject): string => `${keyOf(nameOf(object))} ${textAt(object, "metadata", "uid")}`,
+);

@@ -1,0 +1,31 @@
+// The objects that a pod's specification names and that must exist.
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Named } from "./named.ts";
+
+export type NeededKind = "ConfigMap" | "Secret" | "PersistentVolumeClaim";
+export type Needed = Named & { readonly kind: NeededKind };
+
+export function needsOf(pod: KubeObject): readonly Needed[] {
+  const spec = pod.spec;
+  const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
+  const from = [
+    ...containers.flatMap((one) => listAt(one, "envFrom")),
+    ...containers.flatMap((one) => listAt(one, "env")).map((one) => at(one, "valueFrom") ?? null),
+  ];
+  const volumes = listAt(spec, "volumes");
+  const found: readonly (readonly [NeededKind, string])[] = [
+    ...from.flatMap((one) => [
+      ["ConfigMap", textAt(one, "configMapRef", "name") || textAt(one, "configMapKeyRef", "name")] as const,
+      ["Secret", textAt(one, "secretRef", "name") || textAt(one, "secretKeyRef", "name")] as const,
+    ]),
+    ...volumes.flatMap((one) => [
+      ["ConfigMap", textAt(one, "configMap", "name")] as const,
+      ["Secret", textAt(one, "secret", "secretName")] as const,
+      ["PersistentVolumeClaim", textAt(one, "persistentVolumeClaim", "claimName")] as const,
+    ]),
+    ...listAt(spec, "imagePullSecrets").map((one) => ["Secret", textAt(one, "name")] as const),
+  ];
+  const namespace = textAt(pod, "metadata", "namespace");
+  return found.filter(([, name]) => name !== "").map(([kind, name]) => ({ kind, namespace, name }));
+}

@@ -1,0 +1,33 @@
+// Work that ended badly and that nobody waits for any more.
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { changedAt, isTrue } from "./conditions.ts";
+import { containersOf } from "./containers.ts";
+import { keyOf, nameOf } from "./named.ts";
+import { momentAt } from "./times.ts";
+import type { World } from "./world.ts";
+
+const dayMs = 24 * 60 * 60_000;
+
+/** Long ago, or made up for by a later run of the same CronJob. Whoever asks about it wants to know, however old it is. */
+export function isLongOver(world: World, work: KubeObject, endedAt: number): boolean {
+  if ((momentAt(world.controller(work), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
+  const { target } = world;
+  const isAsked = target !== null && [work, world.workload(work)].some((one) => keyOf(nameOf(one)) === keyOf(target));
+  return world.at - endedAt > dayMs && !isAsked;
+}
+
+/** Exit code 130: somebody pressed Ctrl+C. */
+const interrupted = 130;
+
+/** A pod that ended and is no trouble: a try of a Job that came to its end, somebody's closed shell, or news of days ago. */
+export function isOverAndDone(world: World, pod: KubeObject): boolean {
+  const above = world.controller(pod);
+  if (textAt(above, "kind") === "Job" && isTrue(above, "Complete")) return true;
+  if (textAt(pod, "status", "phase") !== "Failed") return false;
+  const ends = containersOf(pod).flatMap(({ end }) => end ?? []);
+  const isAlone = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
+  if (isAlone && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interrupted)) return true;
+  const endedAt = Math.max(0, ...ends.map(({ finishedAt }) => finishedAt ?? 0)) || changedAt(pod, "Ready");
+  return endedAt !== null && isLongOver(world, above ?? pod, endedAt);
+}

@@ -1,0 +1,19 @@
+// How the pods of a Spark run ended, also those that are gone.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { type Exit, exitIn } from "../../../kubernetes/spark/application.ts";
+import { containersOf } from "../containers.ts";
+
+/** Spark's own container. A pod template may name it otherwise, and then it is the first. */
+export function sparkContainer(pod: KubeObject) {
+  const all = containersOf(pod).filter(({ isInit }) => !isInit);
+  return all.find(({ name }) => name.startsWith("spark-kubernetes-")) ?? all[0];
+}
+
+export const podExit = (pod: KubeObject | undefined): Exit | null => (pod && sparkContainer(pod)?.end) ?? null;
+
+/** Spark deletes a failed executor's pod. The operator's event about it stays for an hour. */
+export function executorExit(name: string, pod: KubeObject | undefined, events: readonly KubeObject[]): Exit | null {
+  const told = events.find((event) => textAt(event, "message").startsWith(`Executor ${name} failed`));
+  return podExit(pod) ?? exitIn(textAt(told, "message"));
+}

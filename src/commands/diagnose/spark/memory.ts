@@ -1,0 +1,82 @@
+// Who ran out of which memory. More heap does not help a pod that the kernel killed, and more overhead does not help a full heap.
+import { adviceFor, memoryFormula, type Short } from "../../../kubernetes/spark/advice.ts";
+import { hasFailed, type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
+import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
+import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import type { Evidence } from "../finding.ts";
+import type { Run } from "./runs.ts";
+import { offer, type Trouble } from "./sign.ts";
+
+/** SparkExitCode.OOM */
+const jvmOutOfMemory = 52;
+/** Metaspace, direct buffers and threads are not of the heap. */
+const heapFull = /OutOfMemoryError: (?:Java heap space|GC overhead limit|Not enough memory to build and broadcast)/;
+const otherFull = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot reserve|unable to create)/;
+/** The driver repeats the errors of its tasks. */
+const ofTask = /Lost task|most recent failure/;
+const gaveUp = /ExecutorLostFailure|Max number of executor failures|FetchFailed/;
+
+export function memoryTrouble(run: Run): Trouble | null {
+  const { app, exit, log } = run;
+  if (exit?.reason === "OOMKilled")
+    return short(run, "driver", "overhead", { says: "The kernel killed the driver (OOMKilled).", weight: 90 });
+  if (exit?.exitCode === jvmOutOfMemory && !otherFull.test(log))
+    return short(run, "driver", "heap", {
+      says: "The driver ended with exit code 52: Java's OutOfMemoryError.",
+      weight: 90,
+    });
+  const lines = log.split("\n").filter((line) => heapFull.test(line));
+  const own = lines.some((line) => line.startsWith("Exception in thread") && !ofTask.test(line));
+  const ofExecutors = own && hasFailed(app) ? null : executorTrouble(run, lines);
+  const isOfDriver = own || (lines.length > 0 && !lines.some((line) => ofTask.test(line)));
+  if (ofExecutors !== null || !hasFailed(app) || !isOfDriver) return ofExecutors;
+  return short(run, "driver", "heap", {
+    says: "The driver's log has Java's OutOfMemoryError for its heap.",
+    weight: 85,
+  });
+}
+
+function executorTrouble(run: Run, heapLines: readonly string[]): Trouble | null {
+  const { app, exits, log } = run;
+  const killed =
+    exits.filter(({ reason }) => reason === "OOMKilled").length ||
+    log.split("termination reason: OOMKilled").length - 1;
+  const full = otherFull.test(log)
+    ? 0
+    : exits.filter(({ exitCode }) => exitCode === jvmOutOfMemory).length ||
+      log.split(/exited with exit code 52\b/).length - 1 ||
+      Math.min(1, heapLines.filter((line) => ofTask.test(line)).length);
+  const count = Math.max(killed, full);
+  // Spark replaces an executor and tries its tasks again, so a run often survives the loss of one.
+  const isBlamed = hasFailed(app)
+    ? log === "" || gaveUp.test(log) || heapLines.some((line) => ofTask.test(line))
+    : count > 1;
+  if (count === 0 || !isBlamed) return null;
+  const those = count === 1 ? "An executor" : `${count} executors`;
+  return killed >= full
+    ? short(run, "executor", "overhead", {
+        says: `${those} ${count === 1 ? "was" : "were"} killed by the kernel (OOMKilled).`,
+        weight: 90,
+      })
+    : short(run, "executor", "heap", { says: `${those} ended with Java's OutOfMemoryError.`, weight: 90 });
+}
+
+function short({ app, pods }: Run, role: Role, part: Short, evidence: Evidence): Trouble {
+  const size = sizeOf(runSpecOf(app))[role];
+  const advice = adviceFor(role, part, size);
+  const who = role === "driver" ? "The Spark driver needs" : "Spark executors need";
+  const what =
+    part === "heap" ? `more than ${sparkAmount(size.heap)} of heap` : "more memory outside the heap (overhead)";
+  return {
+    ...{ slug: `spark-${role}-${part}`, pods, short: { role, part }, says: `${who} ${what}` },
+    evidence: [
+      evidence,
+      { says: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },
+    ],
+    next: [
+      offer(app, `Re-run with ${advice.amount} ${part}`, "rerun", advice.flags),
+      offer(app, "Sizing", "size"),
+      offer(app, "Driver log", "logs"),
+    ],
+  };
+}

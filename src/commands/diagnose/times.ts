@@ -1,0 +1,14 @@
+// Moments as Kubernetes writes them.
+import { type Json, textAt } from "../../core/json/json.ts";
+
+/** In ms; null where there is none. */
+export function momentAt(value: Json | undefined, ...path: readonly (string | number)[]): number | null {
+  const text = textAt(value, ...path);
+  const ms = text === "" ? Number.NaN : Date.parse(text);
+  return Number.isNaN(ms) ? null : ms;
+}
+
+export const earliest = (moments: readonly (number | null)[]): number | null => {
+  const known = moments.filter((moment) => moment !== null);
+  return known.length === 0 ? null : Math.min(...known);
+};

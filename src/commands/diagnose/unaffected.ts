@@ -1,0 +1,51 @@
+// What stands around a failing workload, was looked at, and is well: where nobody needs to search.
+import { mapAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { quantity } from "../../kubernetes/quantity.ts";
+import { isTrue } from "./conditions.ts";
+import type { Neighbour } from "./facts.ts";
+import type { Finding } from "./finding.ts";
+import { keyOf, nameOf } from "./named.ts";
+import type { World } from "./world.ts";
+
+/** More names than these nobody reads at night. */
+const mostNames = 3;
+
+export function unaffected(
+  world: World,
+  neighbours: readonly Neighbour[],
+  found: readonly Pick<Finding, "object" | "harmed">[],
+): readonly string[] {
+  const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(keyOf));
+  const well = neighbours
+    .filter(({ named, isWell }) => isWell && !touched.has(keyOf(named)) && keyOf(named) !== keyOfTarget(world))
+    .map(({ named }) => named.name)
+    .sort();
+  const more = well.length - mostNames;
+  const nodes = world.all("Node");
+  const quotas = world.all("ResourceQuota");
+  return [
+    ...well.slice(0, mostNames),
+    ...(more > 0 ? [`${more} more ${more === 1 ? "workload" : "workloads"}`] : []),
+    ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !touched.has(keyOf(nameOf(node))))
+      ? ["nodes"]
+      : []),
+    ...(quotas.length > 0 && quotas.map(fullest).every(({ name, share }) => name !== "" && share < 1) ? ["quota"] : []),
+  ];
+}
+
+const keyOfTarget = ({ target }: World): string => (target === null ? "" : keyOf(target));
+
+const pressures = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"];
+const isWellNode = (node: KubeObject): boolean => isTrue(node, "Ready") && !pressures.some((one) => isTrue(node, one));
+
+/** What a quota has least of, and the share of it that is used. */
+export function fullest(quota: KubeObject): { readonly name: string; readonly share: number } {
+  const hard = mapAt(quota, "status", "hard");
+  const shares = Object.keys(hard).map((name) => {
+    const [used, most] = [quantity(textAt(quota, "status", "used", name)), quantity(textAt(hard, name))];
+    // A limit of 0 forbids a thing on purpose.
+    return { name, share: used === null || most === null || most === 0 ? 0 : used / most };
+  });
+  return shares.toSorted((a, b) => b.share - a.share || (a.name < b.name ? -1 : 1))[0] ?? { name: "", share: 0 };
+}

@@ -1,0 +1,61 @@
+// A pod that no node takes, and what stands in its way.
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { isWanted } from "./among-pods.ts";
+import { conditionOf } from "./conditions.ts";
+import { asksFor, isCordoned, untolerated } from "./node-rules.ts";
+import { type Exclusion, nearest, type Obstacle, obstacleOf, schedulerWords } from "./scheduler-words.ts";
+import { momentAt } from "./times.ts";
+import type { World } from "./world.ts";
+
+export interface Unscheduled {
+  readonly key: string;
+  readonly since: number | null;
+  /** The scheduler's own sentence, without what it says of preemption. */
+  readonly said: string;
+  readonly obstacle: Obstacle;
+  readonly exclusion: Exclusion;
+  /** How many nodes there are; 0 where it does not say. */
+  readonly nodes: number;
+}
+
+/** The scheduler needs moments, and an autoscaler's first node about a minute. */
+export const settlingMs = 60_000;
+
+export function unscheduledOf(world: World, pod: KubeObject): Unscheduled | null {
+  const condition = conditionOf(pod, "PodScheduled");
+  // A pod that has no node never had one.
+  const since = momentAt(pod, "metadata", "creationTimestamp");
+  if (!isWanted(pod) || textAt(condition, "status") !== "False") return null;
+  if (textAt(condition, "reason") === "SchedulingGated" || world.at - (since ?? 0) <= settlingMs) return null;
+  const message = textAt(condition, "message");
+  const { nodes, exclusions } = schedulerWords(message);
+  const exclusion = behind(world, pod, exclusions);
+  if (exclusion === undefined) return null;
+  const obstacle = obstacleOf(exclusion);
+  const [said = ""] = message.split(/\.(?:\s|$)/);
+  return { key: `${obstacle} ${resourceIn(exclusion)}`, since, said: `${said}.`, obstacle, exclusion, nodes };
+}
+
+/** `cpu`, `memory`, `nvidia.com/gpu`, `pods`; "" where it is no matter of room. */
+export const resourceIn = ({ reason }: Exclusion): string =>
+  reason.startsWith("Too many pods") ? "pods" : (/^Insufficient (\S+)/.exec(reason)?.[1] ?? "");
+
+/**
+ * Nodes that a selector or a taint of their own keeps out for good are innocent where others would do but for a cordon or a taint.
+ */
+function behind(world: World, pod: KubeObject, exclusions: readonly Exclusion[]): Exclusion | undefined {
+  const found = nearest(exclusions);
+  if (found === undefined || !["selector", "taint"].includes(obstacleOf(found))) return found;
+  const meant = world.all("Node").filter((node) => asksFor(pod, node));
+  const only = meant.some((node) => isCordoned(node) && untolerated(pod, node).length === 0)
+    ? "cordon"
+    : meant.some((node) => untolerated(pod, node).length > 0)
+      ? "taint"
+      : "selector";
+  return exclusions.find((one) => obstacleOf(one) === only) ?? found;
+}
+
+/** Nodes that are cordoned and would otherwise do. */
+export const cordonedFor = (world: World, pod: KubeObject): readonly KubeObject[] =>
+  world.all("Node").filter((node) => isCordoned(node) && asksFor(pod, node) && untolerated(pod, node).length === 0);

@@ -1,0 +1,181 @@
+// The facts with an index: what belongs to what, and what was said about it.
+import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { kept } from "../../core/async/kept.ts";
+import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
+import { selectorMatches } from "../../kubernetes/selector.ts";
+import { isAwaited, waitingInit } from "./awaited.ts";
+import { tellsItsState } from "./custom.ts";
+import type { Certificate, Facts } from "./facts.ts";
+import { identityOf, keyOf, type Named, nameOf } from "./named.ts";
+import { needsOf } from "./needs.ts";
+import { momentAt } from "./times.ts";
+
+export interface World extends Pick<Facts, "at" | "target" | "helmReleases" | "signals"> {
+  /** Sorted by name, so that the order of the facts never matters. */
+  all(kind: string): readonly KubeObject[];
+  /** The custom resources that tell their own state. */
+  readonly custom: readonly KubeObject[];
+  get(named: Named): KubeObject | undefined;
+  /** It was looked up and is not there; false where nobody looked. */
+  isAbsent(named: Named): boolean;
+  /** Kubernetes events about it, newest first. */
+  events(about: Named): readonly KubeObject[];
+  /** The last lines of a container; "" where none were read. */
+  log(pod: KubeObject, container: string): string;
+  /** Of a Secret, if it was read. */
+  certificate(secret: Named): Certificate | undefined;
+  /** The object that controls it directly, if it was read. */
+  controller(object: KubeObject): KubeObject | undefined;
+  /** The workload at the top of its controllers; the object itself where it has none. */
+  workload(object: KubeObject): KubeObject;
+  pods(workload: KubeObject): readonly KubeObject[];
+  /**
+   * What directly depends on it: a pod's controller, the services that lead to a pod or workload, a service's ingresses, the pods that
+   * wait for a Job, and who needs a ConfigMap, Secret or volume.
+   */
+  dependents(named: Named): readonly Named[];
+}
+
+export function worldOf(facts: Facts): World {
+  const { at: now, target, objects, absent, logs, certificates, helmReleases, signals } = facts;
+  const sorted = objects
+    .map((object) => ({ object, order: identityOf(object) }))
+    .sort((a, b) => compare(a.order, b.order))
+    .map(({ object }) => object);
+  const byKey = new Map(sorted.map((object) => [keyOf(nameOf(object)), object]));
+  const byKind = Map.groupBy(sorted, (object) => textAt(object, "kind"));
+  const gone = new Set(absent.map(keyOf));
+  const said = new Map(logs.map(({ pod, container, text }) => [`${keyOf(pod)} ${container}`, text]));
+  const told = Map.groupBy(byKind.get("Event") ?? [], (event) => keyOf(involvedIn(event)));
+  for (const events of told.values()) events.sort((a, b) => lastSeen(b) - lastSeen(a));
+  const all = (kind: string): readonly KubeObject[] => byKind.get(kind) ?? [];
+  const controller = kept((object: KubeObject): KubeObject | undefined => {
+    const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+    if (owner === undefined) return undefined;
+    const found = byKey.get(
+      keyOf({
+        kind: textAt(owner, "kind"),
+        namespace: textAt(object, "metadata", "namespace"),
+        name: textAt(owner, "name"),
+      }),
+    );
+    return found !== undefined && textAt(found, "metadata", "uid") === textAt(owner, "uid") ? found : undefined;
+  });
+  const workload = (object: KubeObject): KubeObject => {
+    let top = object;
+    for (let above = controller(top); above !== undefined && above !== top; above = controller(top)) {
+      if (tellsItsState(above)) break;
+      top = above;
+    }
+    return top;
+  };
+  const podsOf = lazy(() => Map.groupBy(all("Pod"), (pod) => keyOf(nameOf(workload(pod)))));
+  const dependents = lazy(() => dependentsOf({ all, controller }));
+  return {
+    at: now,
+    target,
+    helmReleases,
+    signals: signals.toSorted((a, b) => compare(a.says, b.says)),
+    all,
+    custom: sorted.filter(tellsItsState),
+    get: (named) => byKey.get(keyOf(named)),
+    isAbsent: (named) => gone.has(keyOf(named)) && !byKey.has(keyOf(named)),
+    events: (about) => told.get(keyOf(about)) ?? [],
+    log: (pod, container) => said.get(`${keyOf(nameOf(pod))} ${container}`) ?? "",
+    certificate: (secret) => certificates.find((one) => keyOf(one.secret) === keyOf(secret)),
+    controller,
+    workload,
+    pods: (object) => podsOf().get(keyOf(nameOf(object))) ?? [],
+    dependents: (named) => dependents().get(keyOf(named)) ?? [],
+  };
+}
+
+function dependentsOf({ all, controller }: Pick<World, "all" | "controller">): ReadonlyMap<string, readonly Named[]> {
+  const found = new Map<string, Named[]>();
+  const add = (on: Named, dependent: Named): void => {
+    const known = found.get(keyOf(on));
+    if (known === undefined) found.set(keyOf(on), [dependent]);
+    else known.push(dependent);
+  };
+  for (const kind of ["Pod", "ReplicaSet", "Job"])
+    for (const object of all(kind)) {
+      const above = controller(object);
+      if (above !== undefined) add(nameOf(object), nameOf(above));
+    }
+  const services = Map.groupBy(all("Service"), soughtLabel);
+  const addServices = (on: KubeObject, labels: JsonObject): void => {
+    for (const label of labelKeys(on, labels))
+      for (const service of services.get(label) ?? []) if (selects(service, labels)) add(nameOf(on), nameOf(service));
+  };
+  for (const pod of all("Pod")) {
+    addServices(pod, labelsOf(pod));
+    for (const needed of needsOf(pod)) add(needed, nameOf(pod));
+  }
+  const waiting = all("Pod").filter((pod) => waitingInit(pod) !== undefined);
+  for (const job of all("Job")) for (const pod of waiting) if (isAwaited(job, pod)) add(nameOf(job), nameOf(pod));
+  // Where no pod can be created, only the template tells which services wait for them.
+  for (const one of ["Deployment", "StatefulSet", "DaemonSet"].flatMap(all)) addServices(one, templateLabels(one));
+  for (const ingress of all("Ingress")) {
+    const namespace = textAt(ingress, "metadata", "namespace");
+    for (const name of backendsOf(ingress)) add({ kind: "Service", namespace, name }, nameOf(ingress));
+    for (const tls of listAt(ingress, "spec", "tls"))
+      add({ kind: "Secret", namespace, name: textAt(tls, "secretName") }, nameOf(ingress));
+  }
+  return found;
+}
+
+export const templateLabels = (workload: KubeObject): JsonObject =>
+  mapAt(workload, "spec", "template", "metadata", "labels");
+
+/** Whether a service leads to pods with these labels; never where it has no selector. */
+export function selects(service: KubeObject, labels: JsonObject): boolean {
+  const selector = at(service, "spec", "selector");
+  if (!isJsonObject(selector) || Object.keys(selector).length === 0) return false;
+  return selectorMatches({ matchLabels: selector }, labels);
+}
+
+/** Of an object's namespace and labels. With `soughtLabel` it spares trying each of hundreds of services with each pod. */
+export const labelKeys = (object: KubeObject, labels: JsonObject): readonly string[] =>
+  Object.entries(labels).map(([name, value]) => `${textAt(object, "metadata", "namespace")} ${name}=${value}`);
+
+/** One that whatever a service leads to has; "" without a selector. */
+export const soughtLabel = (service: KubeObject): string =>
+  labelKeys(service, mapAt(service, "spec", "selector"))[0] ?? "";
+
+/** Names of the services that an ingress leads to. */
+export function backendsOf(ingress: KubeObject): readonly string[] {
+  const paths = listAt(ingress, "spec", "rules").flatMap((rule) => listAt(rule, "http", "paths"));
+  const names = [
+    textAt(ingress, "spec", "defaultBackend", "service", "name"),
+    ...paths.map((path) => textAt(path, "backend", "service", "name")),
+  ];
+  return [...new Set(names.filter((name) => name !== ""))];
+}
+
+const involvedIn = (event: KubeObject): Named => {
+  const involved = mapAt(event, "involvedObject");
+  return { kind: textAt(involved, "kind"), namespace: textAt(involved, "namespace"), name: textAt(involved, "name") };
+};
+
+/** kubectl's order: the series' last, then lastTimestamp, then eventTime. */
+export const lastSeen = (event: KubeObject): number =>
+  momentAt(event, "series", "lastObservedTime") ??
+  momentAt(event, "lastTimestamp") ??
+  momentAt(event, "eventTime") ??
+  momentAt(event, "metadata", "creationTimestamp") ??
+  0;
+
+export const firstSeen = (event: KubeObject): number =>
+  momentAt(event, "firstTimestamp") ?? momentAt(event, "eventTime") ?? lastSeen(event);
+
+export const timesSeen = (event: KubeObject): number => numberAt(event, numberAt(event, 1, "count"), "series", "count");
+
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+
+function lazy<T>(make: () => T): () => T {
+  let made: { readonly value: T } | null = null;
+  return () => {
+    made ??= { value: make() };
+    return made.value;
+  };
+}

@@ -1,0 +1,21 @@
+// What `halt` and `unhalt` share: the word `agents`, and which halts hold.
+import type { Halt } from "../../../core/records/halt.ts";
+import { optionalWordOf, type Param } from "../../../core/verbs/params.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { refuse } from "../../../core/refusal.ts";
+
+/** Only as the one word before `because`: whoever types `halt agents are looping` may mean everything. */
+export function onlyAgents(summary: string): Param<"agents" | undefined> {
+  const read = (text: string) =>
+    /^agents?$/i.test(text) ? "agents" : refuse("bad-argument", `“${text}” is not “agents”.`, "Leave it out.");
+  return { ...optionalWordOf<"agents">({ usage: "agents", summary }, read), isAlone: true };
+}
+
+export interface Halts {
+  readonly halted: Halt | null;
+  readonly agents: Halt | null;
+}
+
+export async function halts({ requests }: Pick<Ports, "requests">): Promise<Halts> {
+  return { halted: await requests.halted("halted"), agents: await requests.halted("agents-halted") };
+}

@@ -1,0 +1,130 @@
+// What the verbs that change an app share: its parameter, the rights, the call and the suspension.
+
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import { appKinds, appResources } from "../../../core/kube/app.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import { durationText, readDuration, target } from "../../../core/verbs/params.ts";
+import type { Invocation, ObjectChange } from "../../../core/records/plan.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { PlannedEnd } from "../../../core/records/timed.ts";
+import { appTitle, isArgo, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { controllerOf } from "../../../kubernetes/gitops/claims.ts";
+import {
+  type Children,
+  deployedBy,
+  deployedThrough,
+  destinationWords,
+  formatChildren,
+} from "../../../kubernetes/gitops/deployed.ts";
+import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
+import { readChildren } from "./children.ts";
+import { readIfPossible, sourceWords } from "../../../kubernetes/live/owners.ts";
+
+export const appParam = target({
+  kinds: appResources,
+  scope: "object",
+  summary: "the Application, Kustomization or HelmRelease",
+});
+
+export const onApps = (...verbs: readonly string[]): readonly AccessRule[] =>
+  Object.values(appKinds).map((kind) => ({ ...kind, verbs }));
+
+const [shortestMs, longestMs] = [60_000, 7 * 86_400_000];
+
+export function readLength(text: string): number | Refusal {
+  const ms = readDuration(text);
+  if (isRefusal(ms) || (ms >= shortestMs && ms <= longestMs)) return ms;
+  return refuse("over-limit", `A suspension lasts from 1m to 7d, not ${text}.`, "Example: `/ops suspend APP for 1h`");
+}
+
+export interface App extends Live {
+  /** The ApplicationSet that generates it, if the person can read that. */
+  readonly generator: Live | null;
+  readonly children: Children;
+  /** Of a Flux app, whose repository and branch stand in another object. */
+  readonly source: string | null;
+}
+
+export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App | Refusal> {
+  const live = await readLive(clusters, ref);
+  if (isRefusal(live)) return live;
+  const cluster = clusterOf(clusters, ref.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const [parent, kind] = [controllerOf(live.object), "ApplicationSet"];
+  const set = { group: ref.kind.group, kind, namespace: ref.namespace, name: textAt(parent, "name") };
+  const [generator, children, source] = await Promise.all([
+    textAt(parent, "kind") === kind ? readIfPossible(cluster, set) : null,
+    readChildren(cluster, live),
+    isArgo(live.object) ? null : sourceWords(cluster, live),
+  ]);
+  return { ...live, generator, children, source };
+}
+
+export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.object)): ObjectChange {
+  const change = patchOf(app, body);
+  const call = { ...change.call, contentType: mergePatch };
+  return { ...change, call, deploys: [...deploys, ...deployedThrough(app.children)] };
+}
+
+/** An automatic sync that is suspended or resumed meanwhile does not change what one sync deploys. */
+const argoSyncFields = [
+  ...["project", "source", "sources", "sourceHydrator", "destination", "ignoreDifferences"],
+  "syncPolicy.managedNamespaceMetadata",
+].map((field) => `spec.${field}`);
+
+/** The approval holds for what the app deploys and where, as that was at the request. */
+export function boundToSource(
+  change: ObjectChange,
+  { object, source }: App,
+  starts: "sync" | "automatic sync",
+): ObjectChange {
+  const fields = isArgo(object) && starts === "sync" ? argoSyncFields : ["spec"];
+  return { ...change, bound: { fields, ...(source === null ? {} : { facts: { source } }) } };
+}
+
+export const fieldPatch = (path: readonly string[], value: Json): JsonObject =>
+  mapAt(path.reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
+
+/** `apply` can make the same change to an app, so its rules hold too. */
+export const asApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { cluster: ref.cluster } });
+
+export const appSpoken = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;
+
+export const deploysNote = ({ object, children }: App): string =>
+  `It deploys to ${destinationWords(object)}. ${formatChildren(children)}`.trim();
+
+export const endNote = ({ afterMs }: PlannedEnd): string =>
+  `After ${durationText(afterMs)} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
+
+export function suspendFor(
+  { object, ref, generator }: Live & Pick<App, "generator">,
+  afterMs: number,
+): PlannedEnd | Refusal {
+  if (isSuspended(object))
+    return refuse(
+      "already-so",
+      `${appTitle(object)} is already suspended.`,
+      "If the bot did that, `/ops temp` shows until when.",
+    );
+  if (!syncsByItself(object))
+    return refuse(
+      "already-so",
+      `${appTitle(object)} has no automatic sync to suspend.`,
+      `Its state: \`/ops apps ${fullName(ref)}\``,
+    );
+  if (generator !== null && overwrites(generator.object))
+    return refuse(
+      "owner-reverts",
+      `ApplicationSet ${generator.ref.name} generates ${ref.name} and would end the suspension within seconds.`,
+      `Add /spec/syncPolicy to its ignoreApplicationDifferences. See it: \`/ops describe ${fullName(generator.ref)}\``,
+    );
+  const how = suspension(object);
+  return { ...how, afterMs, before: at(object, ...how.field) ?? null };
+}
+
+const overwrites = (set: JsonObject): boolean =>
+  listAt(set, "spec", "ignoreApplicationDifferences").length === 0 &&
+  !["create-only", "create-delete"].includes(textAt(set, "spec", "syncPolicy", "applicationsSync"));

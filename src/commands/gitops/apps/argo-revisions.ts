@@ -1,0 +1,60 @@
+// What the history of an Argo CD application says about the revision that a sync goes to.
+
+import type { Asking } from "../../../core/verbs/action.ts";
+import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import type { PastChange } from "../../../core/ports/past-changes.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { badRevisionRisks } from "../../../changes/drafts/bad-revision.ts";
+import type { App } from "./app-change.ts";
+import { syncedRevisions } from "./argo-sync.ts";
+
+/** Of a request that waited: somebody has synced to its revision since it was requested. */
+export function whySyncedSince({ object, ref }: App, to: string | undefined, asking: Asking): Refusal | null {
+  const last = listAt(object, "status", "history").at(-1);
+  // Argo CD keeps whole seconds.
+  const isNewer = Date.parse(textAt(last, "deployedAt")) + 1_000 > asking.requestedAt;
+  const [revision, isSettled] = [textAt(last, "revision"), object.operation === undefined];
+  if (asking.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
+    return null;
+  // It would leave that revision again, unless this request suspends it.
+  if (syncsByItself(object)) return null;
+  const says = `${appTitle(object)} was synced to ${shortRevision(revision)} after this was requested.`;
+  return refuse("already-done", says, `Its state: \`/ops apps ${fullName(ref)}\``);
+}
+
+export function withBadRevision(
+  draft: Draft | Refusal,
+  { object, ref, past }: App & { readonly past?: readonly PastChange[] },
+  to: string | undefined,
+): Draft | Refusal {
+  if (isRefusal(draft)) return draft;
+  const wanted = to ?? textAt(object, "status", "sync", "revision");
+  const problem =
+    rolledBack(object, wanted, past ?? []) ?? (to !== undefined && hasFailed(object, to) ? "failed to sync" : null);
+  return { ...draft, risks: [...badRevisionRisks(fullName(ref), shortRevision(wanted), problem), ...draft.risks] };
+}
+
+/** A commit may be typed short, and a chart version may not. */
+const isMeant = (revision: string, typed: string): boolean =>
+  revision === typed || (/^[0-9a-f]{7,}$/.test(typed) && revision.startsWith(typed));
+
+/** The sync after its last one went to a revision that was deployed before its first one. */
+function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]): string | null {
+  const synced = syncedRevisions(app);
+  const revision = synced.find((one) => isMeant(one, wanted));
+  const next = revision === undefined ? undefined : synced[synced.lastIndexOf(revision) + 1];
+  if (revision === undefined || next === undefined || synced.indexOf(next) > synced.indexOf(revision)) return null;
+  const by = past.find(
+    ({ invocation: { args }, plan: { undo } }) =>
+      isMeant(next, args.to ?? "") && undo.kind === "command" && undo.invocation.args.to === revision,
+  );
+  return `was rolled back${by?.credit ?? ""}`;
+}
+
+function hasFailed(app: JsonObject, to: string): boolean {
+  const last = (...path: string[]) => textAt(app, "status", "operationState", ...path);
+  return ["Failed", "Error"].includes(last("phase")) && isMeant(last("syncResult", "revision"), to);
+}

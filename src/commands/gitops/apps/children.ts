@@ -1,0 +1,35 @@
+// Reads the apps that an app deploys, to any depth, with the person's own rights.
+import type { JsonObject } from "../../../core/json/json.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { type ChildName, type Children, childrenOf, isRemote } from "../../../kubernetes/gitops/deployed.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { readIfPossible } from "../../../kubernetes/live/owners.ts";
+
+/** Further ones count as unread. */
+const maxChildren = 1_000;
+const atOnce = 8;
+
+const keyOf = ({ kind, namespace, name }: ChildName): string => `${kind} ${namespace}/${name}`;
+
+export async function readChildren(cluster: Cluster, { object, ref }: Live): Promise<Children> {
+  // Each app is read once, so an app that lists itself or its parent ends the walk.
+  const seen = new Set([keyOf({ ...ref, group: ref.kind.group, kind: ref.kind.kind })]);
+  const isNew = (child: ChildName): boolean => !seen.has(keyOf(child)) && seen.add(keyOf(child)).size > 0;
+  const apps: JsonObject[] = [];
+  const unread: string[] = [];
+  for (let parents = [object]; parents.length > 0; apps.push(...parents)) {
+    // The children of such an app are in another cluster. An app of the same name here is not one of them.
+    unread.push(...parents.filter(isRemote).flatMap(childrenOf).map(keyOf));
+    const wanted = parents
+      .filter((one) => !isRemote(one))
+      .flatMap(childrenOf)
+      .filter(isNew);
+    const found = await severalAtOnce(wanted.slice(0, maxChildren - apps.length), atOnce, (child) =>
+      readIfPossible(cluster, child),
+    );
+    unread.push(...wanted.filter((_, index) => !found[index]).map(keyOf));
+    parents = found.flatMap((one) => (one === null ? [] : [one.object]));
+  }
+  return { apps, unread };
+}

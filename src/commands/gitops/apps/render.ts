@@ -1,0 +1,101 @@
+// Apps as people read them: a list with the worst first, and the facts of one.
+
+import { type AppRow, appStates } from "../../../core/kube/app.ts";
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import { fullName, type Locator } from "../../../core/kube/kube.ts";
+import { type Button, bold, type Message, message, type Part, type Piece, time } from "../../../core/messages/message.ts";
+import {
+  appRow,
+  appTitle,
+  healsItself,
+  isArgo,
+  isSuspended,
+  shortRevision,
+  syncsByItself,
+} from "../../../kubernetes/gitops/app.ts";
+import { type Children, destinationWords, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { syncedRevisions } from "./argo-sync.ts";
+import { formatWindows, type Windows } from "./windows.ts";
+
+export interface AppList {
+  readonly of: Pick<Locator, "cluster" | "kind"> | null;
+  readonly rows: readonly AppRow[];
+  readonly gaps: readonly string[];
+}
+
+const mostShown = 20;
+const icons = {
+  failing: "stop",
+  "out of sync": "warn",
+  unknown: "warn",
+  suspended: "lock",
+  syncing: "run",
+  "in sync": "ok",
+} as const;
+
+const rowPart = (name: string, { state, revision, why }: AppRow): Piece => ({
+  kind: "text",
+  icon: icons[state],
+  text: [bold(name), `: ${state}${revision && ` (${revision})`}${why && `\n${why}`}`],
+});
+
+export function listMessage(lists: readonly AppList[]): Message {
+  const all = lists.flatMap(({ of, rows }) => (of === null ? [] : rows.map((row) => ({ of, row }))));
+  const gaps = [...new Set(lists.flatMap((one) => one.gaps))];
+  const groups = appStates.map((state) => ({ state, found: all.filter(({ row }) => row.state === state) }));
+  const counts = groups.filter(({ found }) => found.length > 0).map(({ state, found }) => `${found.length} ${state}`);
+  const summary = `Apps${gaps.length > 0 ? " (incomplete)" : ""}: ${counts.join(", ") || "no Argo CD or Flux apps found"}`;
+  const rows = groups
+    .flatMap(({ found }) => found.slice(0, mostShown))
+    .slice(0, mostShown)
+    .map(({ of, row }) => [rowPart(`${row.namespace}/${row.name} on ${of.cluster}`, row)]);
+  return message(summary, [
+    { kind: "heading", text: summary },
+    ...gaps.map((gap): Part => ({ kind: "text", icon: "warn", text: [`Not read: ${gap}`] })),
+    { kind: "list", rows, others: all.length - rows.length, toSee: "For one app: `/ops apps NAME`" },
+  ]);
+}
+
+function driftWords(app: JsonObject): string {
+  if (isSuspended(app)) return "stay while it is suspended";
+  if (isArgo(app)) return healsItself(app) ? "are reverted by self-heal" : "stay until the next sync";
+  const corrects = app.kind !== "HelmRelease" || textAt(app, "spec", "driftDetection", "mode") === "enabled";
+  return corrects ? `are reverted every ${textAt(app, "spec", "interval")}` : "stay until the next upgrade";
+}
+
+export interface AppDetails {
+  readonly app: Live;
+  readonly source: string;
+  readonly children?: Children;
+  readonly windows?: Windows | null;
+}
+
+export function appParts({ app: { object, ref }, source, children, windows }: AppDetails): readonly Part[] {
+  const comparedAt = Date.parse(textAt(object, "status", "reconciledAt"));
+  const facts = {
+    Source: source,
+    "Deploys to": destinationWords(object),
+    "Child apps": children ? formatChildren(children) : "",
+    "Sync windows": windows ? formatWindows(windows) : "",
+    "Manual changes": driftWords(object),
+    "Last syncs, newest first": shortRevision(syncedRevisions(object).slice(-10).reverse().join(", ")),
+    "Last compared": Number.isNaN(comparedAt) ? "" : time(comparedAt),
+  };
+  const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
+  const name = fullName(ref);
+  return [
+    rowPart(appTitle(object), appRow(object)),
+    {
+      kind: "fields",
+      fields: Object.entries(facts).flatMap(([label, value]) => (value === "" ? [] : [{ label, value: [value] }])),
+    },
+    {
+      kind: "buttons",
+      buttons: [
+        isSuspended(object) ? button("Unsuspend", `unsuspend ${name}`) : button("Sync", `sync ${name}`),
+        ...(syncsByItself(object) ? [button("Suspend for 1h", `suspend ${name} for 1h`)] : []),
+      ],
+    },
+  ];
+}

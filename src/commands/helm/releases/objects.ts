@@ -1,0 +1,88 @@
+// What Helm would do to each object of a release, judged by the live objects.
+
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type Call, fullName, type KubeObject, labelsOf, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mergedValues } from "../../../kubernetes/helm-values.ts";
+import { locate } from "../../cluster/manifests/apply-object.ts";
+import type { FoundRelease } from "./release.ts";
+
+export interface Touched {
+  readonly change: PreviewedChange;
+  /** Rules about labels that somebody added by hand hold, too. */
+  readonly liveLabels: Readonly<Record<string, string>> | null;
+}
+
+interface Pair {
+  readonly object: ObjectRef;
+  readonly old?: KubeObject;
+  readonly next?: KubeObject;
+}
+
+type Sides = Readonly<Record<"old" | "next", readonly KubeObject[]>>;
+
+export async function touchedBy(found: FoundRelease, sides: Sides): Promise<readonly Touched[] | Refusal> {
+  const pairs = new Map<string, Pair>();
+  for (const side of ["old", "next"] as const)
+    for (const content of sides[side]) {
+      const object = await refOf(found, content);
+      if (isRefusal(object)) return object;
+      pairs.set(fullName(object), { ...pairs.get(fullName(object)), object, [side]: content });
+    }
+  const all = await severalAtOnce([...pairs.values()], 8, (pair) => touched(found, pair));
+  return all.find(isRefusal) ?? all.filter((one): one is Touched => one !== null);
+}
+
+export async function refOf({ cluster, newest }: FoundRelease, content: KubeObject): Promise<ObjectRef | Refusal> {
+  const place = await locate(cluster, { index: 1, line: 1, content }, newest.namespace);
+  return isRefusal(place) ? place : { ...place, uid: "" };
+}
+
+async function touched({ cluster }: FoundRelease, { object, old, next }: Pair): Promise<Touched | null | Refusal> {
+  const live = await cluster.read(object);
+  if (isRefusal(live)) return live;
+  if (live === null) return next === undefined ? null : { change: changeOf(object, null, next), liveLabels: null };
+  if (next === undefined && textAt(live, "metadata", "annotations", "helm.sh/resource-policy") === "keep") return null;
+  // The server keeps `stringData` as `data`, and both have the same tags.
+  const comparable = object.kind.kind === "Secret" ? { ...live, stringData: mapAt(live, "data") } : live;
+  const before = mapAt(declaredPart(comparable, mergedValues(next ?? {}, old ?? {})));
+  const ref = { ...object, uid: textAt(live, "metadata", "uid") };
+  return { change: changeOf(ref, before, next ?? null), liveLabels: labelsOf(live) };
+}
+
+/** The live values of the fields that a manifest sets: changes by hand show, and the server's defaults do not. */
+export function declaredPart(live: Json | undefined, declared: Json): Json | undefined {
+  if (declared === null) return null;
+  if (live === undefined) return isEmpty(declared) ? declared : undefined;
+  if (Array.isArray(declared) && Array.isArray(live))
+    return listAt(live).map((item, index) => {
+      const name = textAt(item, "name");
+      const namesakes = listAt(declared).filter((one) => textAt(one, "name") === name);
+      const twin = namesakes.length > 1 || name === "" ? at(declared, index) : namesakes[0];
+      return declaredPart(item, twin ?? item) ?? item;
+    });
+  // The server stores `cpu: 1` as "1".
+  if (!isJsonObject(declared) || !isJsonObject(live))
+    return typeof declared === "number" && live === String(declared) ? declared : live;
+  return Object.fromEntries(
+    Object.entries(declared).flatMap(([key, value]) => {
+      const part = declaredPart(at(live, key), value);
+      return part === undefined ? [] : [[key, part]];
+    }),
+  );
+}
+
+/** The server leaves these out. */
+const isEmpty = (value: Json): boolean => (typeof value === "object" ? Object.keys(value ?? {}).length === 0 : !value);
+
+export function changeOf(object: ObjectRef, before: KubeObject | null, after: KubeObject | null): PreviewedChange {
+  const operation = before === null ? "create" : after === null ? "delete" : "update";
+  const call: Call = {
+    ...{ path: pathOf(object), query: {}, contentType: "application/json", body: null },
+    method: after === null ? "DELETE" : "PATCH",
+    guard: before === null ? "create" : "body-metadata",
+  };
+  return { kind: "object", object, operation, call, before, after };
+}

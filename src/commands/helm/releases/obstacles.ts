@@ -1,0 +1,41 @@
+// Why the bot leaves a release alone: somebody is changing it, or Flux owns it.
+
+import { isPending } from "../../../core/records/helm.ts";
+import { labelsOf } from "../../../core/kube/kube.ts";
+import type { ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { type FoundRelease, revisionOf } from "./release.ts";
+
+export function whyPending(found: FoundRelease): Refusal | null {
+  const { newest, title, words } = found;
+  const { name, namespace, revision, status, createdAt } = newest;
+  if (!isPending(status)) return null;
+  const good = revisionOf(found, undefined);
+  const repair =
+    isRefusal(good) || status === "uninstalling" ? `uninstall ${name}` : `rollback ${name} ${good.revision}`;
+  const since = `${new Date(createdAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  return refuse(
+    "target-locked",
+    `${title} is ${status} at revision ${revision}, from ${since}. ${whoLeft(newest)}`,
+    `If that run has died, repair it in a terminal: helm ${repair} -n ${namespace}. To check again: \`/ops helm status ${words}\``,
+  );
+}
+
+function whoLeft({ request, requester, manager }: RevisionHead): string {
+  if (request !== "") return `Its Secret names request ${request} of ${requester}.`;
+  const program = manager === "" ? "" : `The program “${manager}” wrote it. `;
+  return `${program}Helm records no user; the cluster's audit log does.`;
+}
+
+/** Flux's helm-controller labels every object before Helm stores the manifest. */
+export function whyFlux({ title, cluster, newest }: FoundRelease, { objects }: ReleaseContent): Refusal | null {
+  const labels = objects.map(labelsOf).find((one) => "helm.toolkit.fluxcd.io/name" in one);
+  if (labels === undefined) return null;
+  const name = labels["helm.toolkit.fluxcd.io/name"];
+  const namespace = labels["helm.toolkit.fluxcd.io/namespace"] ?? newest.namespace;
+  return refuse(
+    "unsupported-strategy",
+    `Flux owns ${title} and would undo a change.`,
+    `Change the HelmRelease ${namespace}/${name} in its source. To see it: \`/ops describe ${cluster.info.name}:${namespace}/helmrelease/${name}\``,
+  );
+}

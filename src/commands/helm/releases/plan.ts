@@ -1,0 +1,146 @@
+// Plans one run of Helm: what it touches, whether the person may, and how the result is read back.
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import { type ReleaseChange, revisionAfter } from "../../../core/records/helm.ts";
+import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { Draft, Goal, PreviewedChange, Undo } from "../../../core/records/plan.ts";
+import type { ReleaseContent } from "../../../core/ports/helm.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+import { draft } from "../../../changes/drafts/change.ts";
+import { changeOf, refOf, type Touched, touchedBy } from "./objects.ts";
+import { whyFlux, whyPending } from "./obstacles.ts";
+import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
+import { placesTouched, sameAs } from "./same-as.ts";
+
+/** A chart may hold any kind, so the admin lists them. Secrets are among them only if the admin says so. */
+export const helmAccess: readonly AccessRule[] = [
+  { listed: true, verbs: ["get", "list", "watch", "create", "update", "patch", "delete"] },
+];
+
+export interface Changeable extends FoundRelease {
+  readonly current: ReleaseContent;
+}
+
+export async function findChangeable(ports: HelmPorts, args: ReleaseArgs): Promise<Changeable | Refusal> {
+  const found = await findRelease(ports, args);
+  if (isRefusal(found)) return found;
+  const current = whyPending(found) ?? (await found.helm.content(found.newest));
+  if (isRefusal(current)) return current;
+  return whyFlux(found, current) ?? found.helm.whyNoProgram() ?? { ...found, current };
+}
+
+export function whyNotDeployed({ newest, title, words }: FoundRelease): Refusal | null {
+  if (newest.status === "deployed") return null;
+  const says = `Revision ${newest.revision} of ${title} is ${newest.status}, not deployed.`;
+  return refuse("unsupported-strategy", says, `Roll it back first: \`/ops helm rollback ${words}\``);
+}
+
+interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "numberTypes"> {
+  readonly next: ReleaseContent;
+  readonly title: string;
+}
+
+export async function planRelease(found: Changeable, wanted: Wanted): Promise<Draft | Refusal> {
+  const { action, next, title } = wanted;
+  const all = action === "test" ? [] : await touchedBy(found, { old: found.current.objects, next: next.objects });
+  if (isRefusal(all)) return all;
+  const hooks = await hooksOf(found, wanted);
+  if (isRefusal(hooks)) return hooks;
+  const change = releaseChange(found, wanted, { all, hooks });
+  const secret = await secretOf(found.cluster, { ...change, revision: revisionAfter(change) });
+  if (isRefusal(secret)) return secret;
+  const objects = all.map((one) => one.change);
+  const lacking = await lackingRight(found, { secret, objects, hooks });
+  if (lacking !== null) return lacking;
+  const rollouts = objects.flatMap(({ object, after }) =>
+    after !== null && rollsOut(object) ? [rolloutOf(after, object)] : [],
+  );
+  const stored: Goal = { kind: "status", object: secret, judge: "helm-release", expected: { action } };
+  return draft({
+    ...{ title, changes: [change], undo: undoOf(change), risks: hooks.map(hookRisk) },
+    goals: [stored, ...rollouts.flatMap(({ goals }) => goals)],
+    notes: rollouts.flatMap(({ notes }) => notes),
+    alsoDecidedAs:
+      action === "rollback"
+        ? { verb: "rollback", args: {} }
+        : { verb: "apply", args: { cluster: change.cluster, namespace: change.namespace } },
+  });
+}
+
+const rollsOut = ({ kind }: ObjectRef): boolean =>
+  kind.group === "apps" && ["Deployment", "StatefulSet", "DaemonSet"].includes(kind.kind);
+
+type Hooks = ReleaseChange["hooks"];
+
+async function hooksOf(found: FoundRelease, { action, next }: Wanted): Promise<Hooks | Refusal> {
+  const hooks: Hooks[number][] = [];
+  for (const hook of next.hooks) {
+    const events = hook.events.filter((event) => [action, `pre-${action}`, `post-${action}`].includes(event));
+    if (events.length === 0) continue;
+    const object = await refOf(found, hook.object);
+    if (isRefusal(object)) return object;
+    hooks.push({ ...changeOf(object, null, hook.object), events });
+  }
+  return hooks;
+}
+
+function releaseChange(
+  { cluster: { info }, newest, helm }: FoundRelease,
+  { action, base, set, numberTypes, next }: Wanted,
+  { all, hooks }: { readonly all: readonly Touched[]; readonly hooks: Hooks },
+): ReleaseChange {
+  const { name, namespace, revision, uid } = newest;
+  const { name: cluster, environment } = info;
+  const changed = all.filter(({ change }) => fieldDifferences(change.before, change.after).length > 0);
+  const ofHooks = hooks.map((change) => ({ change, liveLabels: null }));
+  const places = [...all, ...ofHooks].flatMap((one) => placesTouched(one, environment));
+  // The revision is stored in the release's namespace, wherever its objects are.
+  const own = { cluster, environment, namespace, kind: "secret", name, labels: {} };
+  const withShown = <C extends PreviewedChange>(one: C): C => ({
+    ...one,
+    shown: { before: one.before && helm.show(one.before), after: one.after && helm.show(one.after) },
+  });
+  return {
+    kind: "release",
+    ...{ cluster, namespace, name, action, base, set, from: { revision, uid }, fingerprint: next.fingerprint },
+    ...(numberTypes === undefined ? {} : { numberTypes }),
+    objects: changed.map(({ change }) => withShown(change)),
+    hooks: hooks.map(withShown),
+    unchanged: all.filter((one) => !changed.includes(one)).map(({ change }) => change.object),
+    places: places.some((place) => place.namespace === namespace) ? places : [...places, own],
+    sameAs: sameAs(action, [...changed, ...ofHooks], environment),
+  };
+}
+
+/** Helm would find out halfway, and leave a failed release. */
+async function lackingRight(
+  { cluster }: FoundRelease,
+  {
+    secret,
+    objects,
+    hooks,
+  }: { readonly secret: ObjectRef; readonly objects: readonly PreviewedChange[]; readonly hooks: Hooks },
+): Promise<Refusal | null> {
+  const removals = hooks.map(({ object }) => changeOf(object, {}, null));
+  const storing = { ...changeOf(secret, null, {}).call, method: "PUT" } as const;
+  const calls = [storing, ...[...objects, ...hooks, ...removals].map(({ call }) => call)];
+  return (await severalAtOnce(calls, 8, (call) => cluster.mayWrite(call))).find(isRefusal) ?? null;
+}
+
+function hookRisk({ object, events }: Hooks[number]): RiskFact {
+  const says = `Helm runs ${object.kind.kind} ${object.name} as a ${events.join(" and ")} hook, replacing any of that name.`;
+  return { kind: "runs-code", level: "medium", says, object: fullName(object) };
+}
+
+function undoOf({ action, name, namespace, cluster, from }: ReleaseChange): Undo {
+  if (action === "test") return { kind: "none", because: "a test makes no new revision." };
+  const args = { release: name, revision: String(from.revision), cluster, namespace };
+  return {
+    kind: "command",
+    invocation: { verb: "helm rollback", args },
+    says: `Roll back to revision ${from.revision}`,
+  };
+}

@@ -1,0 +1,80 @@
+// What the verbs that read releases share: the policy's word on Secrets, and text that may be long.
+
+import { type Message, message, type Part } from "../../../core/messages/message.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { clusterFor, scopeIn } from "../../../kubernetes/live/place.ts";
+import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
+
+export const readNeeds = ["clusters", "manifests", "checks"] as const;
+type ReadPorts = HelmPorts & Pick<Ports, "checks">;
+
+export function whyNoSecrets({ checks }: ReadPorts, cluster: Cluster, namespace: string | null): Refusal | null {
+  return deniedBy(checks.denies("get", [scopeIn(cluster, namespace)], { kind: "secrets" }));
+}
+
+function deniedBy(why: string | null): Refusal | null {
+  return why === null
+    ? null
+    : refuse("denied-by-policy", `Helm releases are read from Secrets. ${why}`, "What you may do: `/ops whoami`");
+}
+
+/** Without -n: `default` if it has the release, as with Helm; else the only namespace in which `helm list` shows it. */
+async function namespaceOf(ports: ReadPorts, args: ReleaseArgs): Promise<string | undefined | Refusal> {
+  const cluster = clusterFor(ports.clusters, args.cluster);
+  if (args.namespace !== undefined || isRefusal(cluster) || whyNoSecrets(ports, cluster, null) !== null)
+    return args.namespace;
+  if (ports.checks.denies("helm list", [scopeIn(cluster, null)]) !== null) return undefined;
+  const all = await (await cluster.helm(ports.manifests)).releases(null);
+  if (isRefusal(all)) return all.code === "cluster-forbids" ? undefined : all;
+  const places = all.filter(({ name }) => name === args.release).map(({ namespace }) => namespace);
+  if (places.includes("default")) return "default";
+  if (places.length <= 1) return places[0];
+  return refuse(
+    "ambiguous-target",
+    `${places.length} namespaces of ${cluster.info.name} have a Helm release ${args.release}: ${places.slice(0, 10).join(", ")}.`,
+    `Add one of them with -n, as in \`/ops helm status ${args.release} -n ${places[0]} --cluster ${cluster.info.name}\``,
+  );
+}
+
+/** A release is read from Secrets, so rules about Secrets hold. */
+export async function looksAtRelease(ports: ReadPorts, args: ReleaseArgs): Promise<readonly Target[] | Refusal> {
+  const cluster = clusterFor(ports.clusters, args.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const namespace = (await namespaceOf(ports, args)) ?? "default";
+  if (isRefusal(namespace)) return namespace;
+  const object = await secretOf(cluster, { namespace, name: args.release, revision: 1 });
+  return isRefusal(object) ? object : [{ kind: "object", object }];
+}
+
+/** Only for people whom the policy lets list and describe the release's Secrets. */
+export async function findReadable(ports: ReadPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
+  const namespace = await namespaceOf(ports, args);
+  if (isRefusal(namespace)) return namespace;
+  const found = await findRelease(ports, { ...args, namespace });
+  if (isRefusal(found)) return found;
+  const object = await secretOf(found.cluster, found.newest);
+  if (isRefusal(object)) return object;
+  const denied = deniedBy(ports.checks.denies("describe", [{ kind: "object", object }]));
+  return denied ?? whyNoSecrets(ports, found.cluster, object.namespace) ?? found;
+}
+
+/** Two at a time, since each may unpack to 16 MB. One damaged revision does not hide the others. */
+export function summariesOf(helm: Helm, heads: readonly RevisionHead[]) {
+  return severalAtOnce(heads, 2, async (head) => {
+    const summary = await helm.summary(head);
+    return isRefusal(summary) ? { chart: "(unreadable)", appVersion: "", description: "" } : summary;
+  });
+}
+
+const charactersShown = 2_500;
+
+export function textMessage(title: string, name: string, text: string): Message {
+  const heading: Part = { kind: "heading", icon: "info", text: title };
+  if (text.length <= charactersShown) return message(title, [heading, { kind: "code", text }]);
+  return message(title, [heading, { kind: "text", text: ["It is in the attached file."] }], [{ name, title, text }]);
+}

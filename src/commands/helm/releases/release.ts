@@ -1,0 +1,86 @@
+// Finds the release that a command names, and its revisions.
+
+import { releaseSecretName, releaseWords } from "../../../core/records/helm.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { clusterFor } from "../../../kubernetes/live/place.ts";
+
+/** Both go into a label selector, a path and Helm's arguments. */
+const readName = (text: string): string | Refusal =>
+  /^[a-z0-9](?:[a-z0-9.-]{0,61}[a-z0-9])?$/.test(text)
+    ? text
+    : refuse(
+        "bad-argument",
+        `“${text}” is not the name of a release or a namespace.`,
+        "Write it like this: `/ops helm status RELEASE -n NAMESPACE`",
+      );
+
+export const placeParams = {
+  cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
+  namespace: flagOf({ usage: "NAMESPACE", summary: "which namespace" }, readName),
+};
+export const releaseParams = {
+  release: wordOf({ usage: "RELEASE", summary: "the Helm release" }, readName),
+  ...placeParams,
+};
+export const readRevision = wholeNumber({ usage: "REVISION", summary: "", min: 1, max: 999_999 });
+
+export type HelmPorts = Pick<Ports, "clusters" | "manifests">;
+export type ReleaseArgs = ArgsOf<typeof releaseParams>;
+
+export interface FoundRelease {
+  readonly cluster: Cluster;
+  readonly helm: Helm;
+  readonly newest: RevisionHead;
+  readonly history: readonly RevisionHead[];
+  /** For commands. */
+  readonly words: string;
+  /** For sentences. */
+  readonly title: string;
+}
+
+export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<FoundRelease | Refusal> {
+  const cluster = clusterFor(ports.clusters, args.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const release = { name: args.release, namespace: args.namespace ?? "default", cluster: cluster.info.name };
+  const helm = await cluster.helm(ports.manifests);
+  const history = await helm.history(release);
+  if (isRefusal(history)) return history;
+  const title = `Helm release ${release.name} in ${release.namespace} on ${release.cluster}`;
+  const [newest] = history;
+  if (newest !== undefined) return { cluster, helm, newest, history, title, words: releaseWords(release) };
+  return refuse(
+    "no-such-target",
+    `There is no ${title}.`,
+    `${args.namespace === undefined ? "Add -n NAMESPACE. " : ""}All releases: \`/ops helm list -A --cluster ${release.cluster}\``,
+  );
+}
+
+/** Without a number: the last earlier revision that was deployed. */
+export function revisionOf(
+  { history, title, words }: FoundRelease,
+  wanted: number | undefined,
+): RevisionHead | Refusal {
+  const hint = `Its revisions: \`/ops helm history ${words}\``;
+  if (wanted !== undefined)
+    return (
+      history.find(({ revision }) => revision === wanted) ??
+      refuse("no-such-revision", `${title} has no revision ${wanted}.`, hint)
+    );
+  const earlier = history.slice(1).find(({ status }) => status === "superseded" || status === "deployed");
+  return earlier ?? refuse("no-history", `${title} has no earlier revision that was deployed.`, hint);
+}
+
+export async function secretOf(
+  cluster: Cluster,
+  { namespace, name, revision }: Pick<RevisionHead, "namespace" | "name" | "revision">,
+): Promise<ObjectRef | Refusal> {
+  const kind = await cluster.kindOfManifest("v1", "Secret");
+  return isRefusal(kind)
+    ? kind
+    : { cluster: cluster.info.name, kind, namespace, name: releaseSecretName(name, revision), uid: "" };
+}

@@ -1,0 +1,60 @@
+// The verbs whose rules also hold for a change of a release, so that Helm is no easier way to the same result.
+
+import { placesOfChange } from "../../../changes/object-places.ts";
+import type { ReleaseChange, SameAs } from "../../../core/records/helm.ts";
+import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { exactName } from "../../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../../core/records/plan.ts";
+import type { Place } from "../../../core/policy/policy.ts";
+import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import type { Touched } from "./objects.ts";
+
+export function placesTouched({ change, liveLabels }: Touched, environment: string): readonly Place[] {
+  const states = liveLabels === null ? [change] : [change, { ...change, labels: liveLabels }];
+  return states.flatMap((state) => placesOfChange(state, environment));
+}
+
+export function sameAs(
+  action: ReleaseChange["action"],
+  changed: readonly Touched[],
+  environment: string,
+): readonly SameAs[] {
+  return changed.flatMap((one) => {
+    const places = placesTouched(one, environment);
+    return verbsFor(action, one.change).map((verb) => ({ verb, args: argsFor(verb, one.change), places }));
+  });
+}
+
+function verbsFor(
+  action: ReleaseChange["action"],
+  { operation, object, before, after }: PreviewedChange,
+): readonly string[] {
+  if (operation === "delete") return ["delete"];
+  if (operation === "create") return ["apply"];
+  const verbs = fieldDifferences(before, after).map(({ path }) => {
+    if (path === "spec.replicas") return "scale";
+    if (object.kind.group !== "apps" || !path.startsWith("spec.template.")) return "apply";
+    return action === "rollback" ? "rollback" : path.endsWith(".image") ? "set image" : "apply";
+  });
+  return [...new Set(verbs)];
+}
+
+function argsFor(verb: string, { object, before, after }: PreviewedChange): SameAs["args"] {
+  if (verb === "apply") return { cluster: object.cluster, namespace: object.namespace ?? "" };
+  const target = exactName(object);
+  if (verb === "set image")
+    return {
+      target,
+      images: imageWords(after)
+        .filter((one) => !imageWords(before).includes(one))
+        .join(" "),
+    };
+  return verb === "scale" ? { target, replicas: String(numberAt(after, 1, "spec", "replicas")) } : { target };
+}
+
+/** As they are typed after `set image`. */
+function imageWords(workload: Json): readonly string[] {
+  return ["initContainers", "containers"]
+    .flatMap((list) => listAt(workload, "spec", "template", "spec", list))
+    .map((one) => `${textAt(one, "name")}=${textAt(one, "image")}`);
+}

@@ -1,0 +1,64 @@
+// Parameters that several verbs about incidents have.
+
+import type { Incident, Severity } from "../../core/records/incident.ts";
+import { incidentIdPattern, noteMost, severities } from "../../core/records/incident.ts";
+import type { Message } from "../../core/messages/message.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import type { Param } from "../../core/verbs/params.ts";
+import { flagOf } from "../../core/verbs/params.ts";
+import type { FormField } from "../../core/ports/surface.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { notice } from "../../features/incidents/model/words.ts";
+
+export function readIncidentId(text: string): string | Refusal {
+  const id = /^\d+$/.test(text) ? `inc-${text}` : text.toLowerCase().replace(/^#/, "");
+  return incidentIdPattern.test(id)
+    ? id
+    : refuse("bad-argument", `“${text}” is not the id of an incident.`, "Write it like inc-12.");
+}
+
+export const incidentParam: Param<string | undefined> = {
+  ...flagOf({ usage: "ID", summary: "default: the channel's; the id alone may follow the verb" }, readIncidentId),
+  bare: incidentIdPattern,
+};
+
+/** `P1`, `p1`, `sev1`, `SEV-1` and `1` are the same. */
+export function readSeverity(text: string): Severity | Refusal {
+  const digit = /^(?:p|sev)?-?([0-3])$/i.exec(text)?.[1];
+  return (
+    severities.find((one) => one === `P${digit}`) ??
+    refuse("bad-argument", `“${text}” is not a severity.`, "Write P0 (the worst), P1, P2 or P3.")
+  );
+}
+
+function readWords(most: number): (text: string | undefined) => string | Refusal {
+  return (text = "") =>
+    text.length <= most
+      ? oneLine(text, most)
+      : refuse("too-long", `The text has ${text.length} characters, and the limit is ${most}.`, "Shorten it.");
+}
+
+/** People's own words; "" where there are none. */
+export function prose(summary: string, most = noteMost): Param<string> {
+  return { place: "rest", optional: true, isProse: true, usage: "TEXT", summary, read: readWords(most) };
+}
+
+/** The same from the verb's form. */
+export function proseField(summary: string, most = noteMost): Param<string> {
+  return { place: "field", optional: true, usage: "", summary, read: readWords(most) };
+}
+
+export function textField(name: string, label: string, initial: string): FormField {
+  return { name, label, hint: "", kind: "text", optional: false, choices: [], initial };
+}
+
+/** The answer to whoever changed an incident. */
+export function confirmed(changed: Incident | Refusal, says: (incident: Incident) => string): Message | Refusal {
+  return isRefusal(changed) ? changed : notice("ok", [says(changed)]);
+}
+
+/** The same where the step tells the incident's channel. */
+export function announced(changed: Incident | Refusal, says: (incident: Incident) => string): Message | Refusal {
+  return isRefusal(changed) ? changed : { ...notice("ok", [says(changed)]), repeats: changed.room.channelId };
+}

@@ -1,0 +1,24 @@
+// What the pods of a workload cost, by what each of them requests.
+import { type Json, type JsonObject, listAt, mapAt } from "../../../core/json/json.ts";
+import { type Cost, costOfPods, type Prices, type Requested } from "../../../core/config/prices.ts";
+import { requestOf } from "../../../kubernetes/pod-requests.ts";
+
+const gpuResources = ["nvidia.com/gpu", "amd.com/gpu"];
+
+export function requestedByPod(workload: JsonObject): Requested {
+  const spec = mapAt(workload, "spec", "template", "spec");
+  const [containers = [], initContainers = []] = ["containers", "initContainers"].map((key) =>
+    listAt(spec, key).map(withLimitsAsRequests),
+  );
+  const of = (resource: string) => requestOf({ spec: { ...spec, containers, initContainers } }, resource);
+  return { cores: of("cpu"), memoryBytes: of("memory"), gpus: gpuResources.reduce((sum, one) => sum + of(one), 0) };
+}
+
+/** The API server does this to a pod, but not to its template. */
+function withLimitsAsRequests(container: Json): JsonObject {
+  const requests = { ...mapAt(container, "resources", "limits"), ...mapAt(container, "resources", "requests") };
+  return { ...mapAt(container), resources: { requests } };
+}
+
+export const costOf = (workload: JsonObject, sizes: readonly number[], prices: Prices | null): Cost | string =>
+  costOfPods(requestedByPod(workload), sizes, prices);

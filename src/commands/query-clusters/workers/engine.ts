@@ -1,0 +1,31 @@
+// The engine behind a workload, and its load as far as this person may know it.
+import { type Locator, resourceName } from "../../../core/kube/kube.ts";
+import type { Person } from "../../../core/person.ts";
+import type { EngineServer, Load } from "../../../core/ports/query-engine.ts";
+import type { PolicyView } from "../../../core/ports/requests.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { waitingFor } from "../../../core/async/waiting.ts";
+
+/** A sentence where the load is not known. */
+export type Seen = Load | string;
+
+export function runsOn({ cluster, engine: { workers } }: EngineServer, object: Locator): boolean {
+  const isThere = cluster === object.cluster && workers.namespace === object.namespace;
+  return isThere && workers.name === object.name && workers.resource === resourceName(object);
+}
+
+/** The engine is asked only for those who may use `queries` there. */
+export async function loadFor(policy: PolicyView, server: EngineServer, person: Person): Promise<Seen> {
+  const { name: instance, cluster, engine } = server;
+  const question = await policy.suppose(
+    { verb: "queries", target: { kind: "cluster", cluster }, args: { instance, cluster }, gains: null },
+    person,
+  );
+  const decision = isRefusal(question) ? question : await policy.decide(question);
+  if (isRefusal(decision) || decision.kind !== "allow")
+    return `Load and queue are not shown: no rule lets ${person.name} read the system query-engine.`;
+  const load = await waitingFor(engine.product, engine.load());
+  return isRefusal(load) ? `Load and queue are unknown. ${load.message}` : load;
+}
+
+export const queriesText = (count: number): string => `${count} ${count === 1 ? "query" : "queries"}`;

@@ -1,0 +1,104 @@
+// Query clusters as people read them: the verdict first, then size, load and cost, then the button that helps.
+import { numberAt } from "../../../core/json/json.ts";
+import { typedName } from "../../../core/kube/kube.ts";
+import { type Button, bold, type Icon, type Message, message, type Piece } from "../../../core/messages/message.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+import type { EngineServer, Load } from "../../../core/ports/query-engine.ts";
+import type { Prices } from "../../../core/config/prices.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { counted } from "../../cluster/pages/related.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { saidText } from "../../../changes/render/request.ts";
+import { costOf, requestedByPod } from "./cost.ts";
+import type { Seen } from "./engine.ts";
+import { type Size, type Verdict, verdictOn } from "./verdict.ts";
+
+export interface QueryCluster {
+  readonly server: EngineServer;
+  readonly live: Live | Refusal;
+  readonly load: Seen;
+  readonly prices: Prices | null;
+}
+
+interface Told {
+  readonly icon: Icon;
+  /** Follows the cluster's name. */
+  readonly is: string;
+  readonly advice?: string;
+  readonly button?: Button;
+}
+
+export function render(clusters: readonly QueryCluster[]): Message {
+  const told = clusters.map(rowOf).toSorted((a, b) => Number(a.icon === "ok") - Number(b.icon === "ok"));
+  const toSee = "For one of them: `/ops query clusters NAME`";
+  return message(told.map(({ line }) => line).join("; "), [{ kind: "list", rows: told.map(({ row }) => row), toSee }]);
+}
+
+function rowOf({ server, live, load, prices }: QueryCluster) {
+  const { engine, cluster } = server;
+  const name = `${engine.workers.namespace}/${engine.workers.name}`;
+  const headed = ({ icon, is }: Told, pieces: readonly Piece[]) => {
+    const head: Piece = { kind: "text", icon, text: [bold(`${name} ${is}`), ` (${engine.product} on ${cluster})`] };
+    return { icon, line: `${name} ${is}`, row: [head, ...pieces] };
+  };
+  if (isRefusal(live))
+    return headed({ icon: "warn", is: "can't be read" }, [{ kind: "text", text: saidText(live.message) }]);
+  const size = {
+    wanted: numberAt(live.object, 1, "spec", "replicas"),
+    ready: numberAt(live.object, 0, "status", "readyReplicas"),
+  };
+  const told: Told =
+    typeof load === "string"
+      ? { icon: "info", is: `has ${counted(size.wanted, "worker")}` }
+      : toldOf(verdictOn(size, load, engine.acceptableWaitMs), typedName(live.ref), size);
+  const lines = [
+    `Workers: ${size.ready} of ${size.wanted} ready`,
+    ...(typeof load === "string" ? [load] : loadLines(load, size.ready * requestedByPod(live.object).memoryBytes)),
+    ...(told.advice === undefined ? [] : [told.advice]),
+  ];
+  const cost = costOf(live.object, [size.wanted], prices);
+  const queries = typeof load === "string" ? [] : [button("Queries", `queries --instance ${server.name}`)];
+  const buttons = [...(told.button === undefined ? [] : [told.button]), ...queries];
+  return headed(told, [
+    { kind: "text", text: [lines.join("\n")] },
+    { kind: "small", text: [typeof cost === "string" ? cost : Object.values(cost).join(". ")] },
+    ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
+  ]);
+}
+
+function loadLines({ running, queued, longestWaitMs, memoryBytes }: Load, requestedBytes: number): readonly string[] {
+  const gib = (bytes: number) => `${Number((bytes / 2 ** 30).toFixed(1))} GiB`;
+  const share = requestedBytes === 0 ? "" : ` of the workers' ${gib(requestedBytes)}`;
+  return [
+    `Running: ${running}, using ${gib(memoryBytes)}${share}`,
+    `Queued: ${queued === 0 ? "none" : `${queued}, the oldest for ${durationText(longestWaitMs)}`}`,
+  ];
+}
+
+const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
+
+function toldOf(verdict: Verdict, target: string, { wanted, ready }: Size): Told {
+  switch (verdict.kind) {
+    case "keeps-up":
+      return { icon: "ok", is: "keeps up" };
+    case "stopped":
+      return { icon: "info", is: "is stopped" };
+    case "held-back":
+      return {
+        icon: "warn",
+        is: "starts no queries",
+        advice: "Queries wait, and none runs. Check its resource groups.",
+      };
+    case "workers-missing": {
+      const unseen = verdict.working < ready ? { advice: `The coordinator sees only ${verdict.working}.` } : {};
+      const is = `lacks ${wanted - verdict.working} of its ${counted(wanted, "worker")}`;
+      return { icon: "warn", is, ...unseen, button: button("Diagnose", `diagnose ${target}`) };
+    }
+    case "too-small":
+      return {
+        ...{ icon: "warn", is: "is too small" },
+        advice: `Suggested: ${counted(verdict.to, "worker")}, since ${verdict.why}. More workers don't help if a resource group limits how many queries run.`,
+        button: { ...button(`Resize to ${verdict.to}`, `resize ${target} to ${verdict.to}`), style: "primary" },
+      };
+  }
+}

@@ -1,0 +1,27 @@
+// `pause` and `resume` of a Rollout.
+import type { Asking } from "../../../core/verbs/action.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { mergePatchWhile } from "../../../changes/drafts/change.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { goalOf, whyNotAsApproved } from "../../../changes/drafts/argo-rollout.ts";
+
+/** Stopping is right at any step of any revision. */
+export function pauseRollout(live: Live, usual: Draft): Draft {
+  const changes = [mergePatchWhile(live, { spec: { paused: true } }, [])];
+  const notes = ["The weight stays as it is. You can still abort."];
+  return { ...usual, changes, notes, goals: [goalOf(live, { after: "pause", hash: "" })] };
+}
+
+export function resumeRollout(live: Live, usual: Draft, asking: Asking): Draft | Refusal {
+  const { hash, isAborted } = rolloutState(live.object);
+  return (
+    whyNotAsApproved(live, asking) ?? {
+      ...usual,
+      changes: [mergePatchWhile(live, { spec: { paused: false } }, ["currentPodHash"])],
+      goals: [goalOf(live, { after: isAborted ? "abort" : "resume", hash })],
+      notes: [isAborted ? "It stays aborted." : "It skips no step: a pause step still waits.", ...usual.notes],
+    }
+  );
+}

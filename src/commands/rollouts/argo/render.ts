@@ -1,0 +1,99 @@
+// The answer of `rollouts`: those that need somebody come first.
+import { mapAt } from "../../../core/json/json.ts";
+import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
+import { type Button, bold, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
+import {
+  analysisLines,
+  type RolloutState,
+  rolloutState,
+  standingWords,
+  stepWords,
+} from "../../../kubernetes/argo-rollout.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+export interface Found {
+  readonly items: readonly Live[];
+  readonly gaps: readonly string[];
+}
+
+const icons = {
+  aborted: "stop",
+  degraded: "stop",
+  "waiting for the controller": "warn",
+  paused: "wait",
+  progressing: "run",
+  healthy: "ok",
+} as const;
+const order = Object.keys(icons);
+const mostRows = 20;
+
+/** Pod templates and managed fields are most of a long list. */
+export function shownPart(object: KubeObject): KubeObject {
+  const { template: _template, ...spec } = mapAt(object, "spec");
+  const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");
+  return { ...object, metadata, spec };
+}
+
+export function render({ items, gaps }: Found): Message {
+  const all = items
+    .map((live) => ({ live, state: rolloutState(live.object) }))
+    .sort((a, b) => order.indexOf(wordOf(a.state)) - order.indexOf(wordOf(b.state)));
+  const counts = [...Map.groupBy(all, ({ state }) => wordOf(state))].map(([word, some]) => `${some.length} ${word}`);
+  const summary = `Rollouts${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
+  const parts: Part[] = [{ kind: "heading", text: summary }];
+  if (gaps.length > 0) parts.push({ kind: "small", text: [`Not read: ${gaps.join(" ")}`] });
+  const [first] = all;
+  if (first === undefined)
+    return message(summary, [
+      ...parts,
+      { kind: "text", text: ["This lists Argo Rollouts. For Deployments: `/ops status`"] },
+    ]);
+  const rows = all.slice(0, mostRows).map(({ live, state }) => rowOf(live, state));
+  parts.push({ kind: "list", rows, others: all.length - rows.length, toSee: "To see one: `/ops rollouts NAME`" });
+  const { steps, step } = first.state;
+  if (all.length === 1 && step < steps.length)
+    parts.push({
+      kind: "code",
+      text: steps.map((one, at) => `${at === step ? "→" : " "} ${at + 1}. ${stepWords(one)}`).join("\n"),
+    });
+  return message(summary, parts);
+}
+
+function wordOf({ isSeen, isAborted, phase }: RolloutState): keyof typeof icons {
+  if (!isSeen) return "waiting for the controller";
+  if (isAborted) return "aborted";
+  return (["degraded", "paused", "healthy"] as const).find((word) => word === phase.toLowerCase()) ?? "progressing";
+}
+
+function rowOf({ ref, object }: Live, state: RolloutState): readonly Piece[] {
+  const word = wordOf(state);
+  const lines = [
+    `: ${state.isBlueGreen ? "blue-green" : "canary"}, ${word}`,
+    ...(state.message === "" || state.pauses.includes(state.message) ? [] : [state.message]),
+    ...analysisLines(object),
+  ];
+  const buttons = buttonsOf(typedName(ref), state);
+  return [
+    {
+      kind: "text",
+      icon: icons[word],
+      text: [bold(`${ref.namespace}/${ref.name} on ${ref.cluster}`), lines.join("\n")],
+    },
+    { kind: "progress", done: state.weight, total: 100, label: standingWords(state) },
+    ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
+  ];
+}
+
+function buttonsOf(name: string, state: RolloutState): readonly Button[] {
+  const button = (label: string, flags = ""): Button => ({
+    action: "run-command",
+    label,
+    value: `${label.toLowerCase()} ${name}${flags}`,
+  });
+  const abort = state.isStable || state.isAborted ? [] : [button("Abort")];
+  if (state.isPausedByHand) return [button("Resume"), ...abort];
+  if (state.isAborted) return [button("Retry"), button("Undo")];
+  if (state.pauses.length === 0) return abort;
+  // The message may be hours old when somebody presses it.
+  return [button("Promote", ` --revision ${state.revision} --step ${state.step + 1}`), ...abort];
+}

@@ -1,0 +1,28 @@
+// `restart` of a Rollout. A changed template would start a release; `restartAt` only has the older pods evicted.
+import { numberAt, textAt } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import { mergePatchWhile } from "../../../changes/drafts/change.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { goalOf } from "../../../changes/drafts/argo-rollout.ts";
+
+export const restartAtOf = ({ object }: Live): string => textAt(object, "spec", "restartAt");
+
+export function restartRollout(live: Live, usual: Draft, restartAt: string): Draft {
+  const says = `Every pod of Rollout ${live.ref.name} is replaced.`;
+  const isAlone = numberAt(live.object, 1, "spec", "replicas") === 1;
+  return {
+    ...usual,
+    changes: [mergePatchWhile(live, { spec: { restartAt } }, [])],
+    goals: [goalOf(live, { after: "restart", hash: "", restartAt })],
+    risks: [
+      { kind: "all-pods-restart", level: isAlone ? "medium" : "low", says, object: fullName(live.ref) },
+      ...usual.risks,
+    ],
+    notes: [
+      "Argo Rollouts evicts the pods that are older than this request. It starts no release.",
+      ...(isAlone ? ["Its only pod stops before the new one starts."] : []),
+      ...usual.notes,
+    ],
+  };
+}

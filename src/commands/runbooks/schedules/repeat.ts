@@ -1,0 +1,135 @@
+// What `schedule` and `reschedule` share: when, for how long, and the plan.
+
+import type { Asking } from "../../../core/verbs/action.ts";
+import type { RequestId } from "../../../core/ids.ts";
+import { flag, flagOf, readDuration } from "../../../core/verbs/params.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import type { Calendar } from "../../../core/policy/policy.ts";
+import type { Procedures, Rehearsed } from "../../../core/ports/procedures.ts";
+import type { Repeat } from "../../../core/records/procedure.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
+import { readTiming, withNearestZones } from "../../../core/cron/read-timing.ts";
+import { isDayOf, nextTime } from "../../../core/cron/times.ts";
+import { draft } from "../../../changes/drafts/change.ts";
+import { stillScheduled, type Wanted, wholeSchedule } from "./whole-schedule.ts";
+
+const dayMs = 86_400_000;
+const longestDays = 90;
+const usualDays = 30;
+
+export const whenWords = {
+  usage: "WHEN",
+  summary: "such as weekdays at 01:30 Europe/Berlin until 06:00, or a cron expression",
+};
+
+export const repeatFlags = {
+  ends: flag({
+    usage: "END",
+    summary: `its last day, or a duration: at most ${longestDays}d, by default ${usualDays}d`,
+  }),
+  missed: flagOf({ usage: "skip|catch-up", summary: "what it does after an outage; by default skip" }, readMissed),
+  except: flag({ usage: "CALENDAR", summary: "a calendar of the policy, on whose days it does not act" }),
+};
+
+function readMissed(text: string): Repeat["missed"] | Refusal {
+  const word = text.toLowerCase();
+  if (word === "skip" || word === "catch-up") return word;
+  return refuse("bad-argument", `--missed must be skip or catch-up, not “${text}”.`, "Usage: `/ops help schedule`");
+}
+
+export async function rehearsedRepeat(
+  procedures: Procedures,
+  wanted: Wanted,
+  asking: Asking,
+): Promise<Rehearsed | Refusal> {
+  const { command, before } = wanted;
+  const now = asking.requestedAt;
+  const here = { zone: before?.timing.zone ?? asking.person.zone, now };
+  const timing = readTiming(wanted.when, here);
+  if (isRefusal(timing)) {
+    const meant = withNearestZones(wanted.when);
+    const next = isRefusal(readTiming(meant, here))
+      ? `${wholeSchedule({ ...wanted, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
+      : wholeSchedule({ ...wanted, when: meant });
+    return refuse(timing.code, timing.message, `${timing.hint} Type ${next}`);
+  }
+  const longest = wholeSchedule({ ...wanted, ends: `${longestDays}d` });
+  const endsAt =
+    wanted.ends === undefined ? (before?.endsAt ?? now + usualDays * dayMs) : readEnd(wanted.ends, timing.zone, now);
+  if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longest}`);
+  const except = wanted.except ?? before?.except ?? null;
+  const names = procedures.calendars().map(({ name }) => name);
+  if (except !== null && !names.includes(except))
+    return refuse(
+      "bad-argument",
+      `The policy has no calendar “${except}”.`,
+      names.length > 0 ? `It has ${names.join(", ")}.` : "The bot's admin can add one under policy.calendars.",
+    );
+  const times = nextFive({ timing, endsAt, except }, procedures.calendars(), now);
+  if (times.length === 0)
+    return refuse(
+      "bad-argument",
+      `“${timing.words}” does not come before the schedule ends, ${momentText(endsAt, timing.zone)}.`,
+      `Choose another time, or a later end: ${longest}`,
+    );
+  const missed = wanted.missed ?? before?.missed ?? "skip";
+  const repeat = { command, timing, endsAt, missed, except, times, replaces: before?.id ?? null };
+  const rehearsed = await procedures.rehearseSchedule(repeat, asking);
+  return isRefusal(rehearsed) ? stillScheduled(rehearsed, wanted) : rehearsed;
+}
+
+function readEnd(text: string, zone: string, now: number): number | Refusal {
+  const day = /^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN;
+  const isDay = !Number.isNaN(day) && new Date(day).toISOString().startsWith(text);
+  const ms = isDay ? reachedAt(day + dayMs, zone) - now : readDuration(text.toLowerCase());
+  if (isRefusal(ms))
+    return refuse(
+      "bad-argument",
+      `--ends must be a day or a duration, not “${text}”.`,
+      "Write it like 2027-01-31 or 60d.",
+    );
+  if (ms <= longestDays * dayMs) return now + ms;
+  return refuse(
+    "too-long",
+    `A schedule lasts at most ${longestDays} days, and --ends ${text} is later.`,
+    "Renew it before it ends.",
+  );
+}
+
+export function nextFive(
+  { timing, endsAt, except }: Pick<Repeat, "timing" | "endsAt" | "except">,
+  calendars: readonly Calendar[],
+  now: number,
+): readonly number[] {
+  const calendar = calendars.find(({ name }) => name === except);
+  const times: number[] = [];
+  for (let at = nextTime(timing, now); at !== null && at < endsAt && times.length < 5; at = nextTime(timing, at)) {
+    if (calendar === undefined || !isDayOf(calendar, at)) times.push(at);
+    else at = endOfDay(at, calendar.zone) - 1;
+  }
+  return times;
+}
+
+function endOfDay(ms: number, zone: string): number {
+  const { year, month, day } = zonedAt(ms, zone);
+  return Math.max(ms + 1, reachedAt(Date.UTC(year, month - 1, day + 1), zone));
+}
+
+export function scheduleDraft({ change, risks }: Rehearsed, { requestId = "SCHEDULE" as RequestId }: Asking): Draft {
+  const { command = "", timing, replaces = null } = change.repeat ?? {};
+  const when = timing?.words ?? "";
+  return draft({
+    title: `Schedule “${change.title}” ${when}`,
+    changes: [change],
+    goals: [{ kind: "procedure" }],
+    undo: { kind: "none", because: `to end it: \`/ops unschedule ${requestId}\`` },
+    risks,
+    notes: replaces === null ? [] : [`It replaces the schedule ${replaces}.`],
+    decidedAs: {
+      verb: "schedule",
+      args: { command, when, ...(change.runbook === null ? {} : { runbook: change.runbook.name }) },
+    },
+  });
+}

@@ -1,0 +1,41 @@
+// The commands that a schedule's refusals suggest: the schedule that was typed, with what was wrong put right.
+
+import type { ArgsOf } from "../../../core/verbs/params.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { refuse } from "../../../core/refusal.ts";
+import type { Schedule } from "../../../core/records/run.ts";
+import type { repeatFlags } from "./repeat.ts";
+
+/** `before`: the schedule that it replaces, of which all stays that is not said again. */
+export type Wanted = ArgsOf<typeof repeatFlags> & {
+  readonly command: string;
+  readonly when: string;
+  readonly before?: Schedule | undefined;
+};
+
+/** A text that can't stand inside the command is named instead. */
+const or = (text: string, name: string): string => (/["`\n]/.test(text) || text.length > 400 ? name : text);
+
+export function wholeSchedule({ command, when, before, ends, missed, except }: Wanted): string {
+  const start = before === undefined ? `schedule "${or(command, "COMMAND")}"` : `reschedule ${before.id}`;
+  const flags = Object.entries({ ends, missed, except }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, /^[\w.-]+$/.test(value) ? value : name.toUpperCase()],
+  );
+  return `\`/ops ${[start, or(when, "WHEN"), ...flags].join(" ")}\``;
+}
+
+/** “Did you mean `scale search 0`?” must not do at once what was meant for the night. */
+export function stillScheduled(refusal: Refusal, wanted: Wanted): Refusal {
+  const [verb = ""] = wanted.command.toLowerCase().split(" ");
+  // Where the verb is misspelled, each guess stands for it.
+  const isGuess = (command: string): boolean => refusal.code === "no-such-verb" && !/^help\b/.test(command);
+  const isSame = (command: string): boolean =>
+    isGuess(command) || command.startsWith(`${verb === "resize" ? "scale" : verb} `);
+  const whole = (command: string): string => wholeSchedule({ ...wanted, command, before: undefined });
+  const hint = refusal.hint.replace(/`\/ops ([^`\n]+)`/gu, (all, command) => (isSame(command) ? whole(command) : all));
+  const choices = refusal.choices?.map(({ label, command }) => ({
+    label,
+    command: isSame(command) ? whole(command).slice("`/ops ".length, -1) : command,
+  }));
+  return { ...refusal, ...refuse(refusal.code, refusal.message, hint, choices), instead: [] };
+}

@@ -1,0 +1,17 @@
+// What the plans of `renew` and `refresh` share: a controller will overwrite a Secret.
+import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+
+/** The risk makes rules about changing Secrets hold, although the bot writes another object. */
+export function newValuesIn(
+  secret: string,
+  source: ObjectRef,
+): Pick<Draft, "risks" | "notes" | "undo" | "alsoDecidedAs"> {
+  const says = `The Secret ${secret} is overwritten.`;
+  return {
+    risks: [{ kind: "secret-change", level: "medium", says, object: fullName(source) }],
+    alsoDecidedAs: { verb: "apply", args: { cluster: source.cluster, namespace: source.namespace ?? "" } },
+    notes: ["No pod is restarted. Pods that read the Secret only at their start keep the old value."],
+    undo: { kind: "none", because: "not possible. The bot keeps no old values." },
+  };
+}

@@ -1,0 +1,95 @@
+// The answer about one Secret: where it comes from, and who may still use its old value.
+import { textAt } from "../../../core/json/json.ts";
+import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import { code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isSynced } from "../../../kubernetes/external-secrets.ts";
+import { readable } from "../../../kubernetes/live/in-clusters.ts";
+import { titleOf } from "../../checks/findings/mends.ts";
+import { isFailing, type Stored, syncWords } from "./stored.ts";
+import { gapParts, type Survey, survey } from "./survey.ts";
+import { type Use, useBy } from "./users.ts";
+
+export interface User {
+  readonly pod: ObjectRef;
+  readonly use: Use;
+  readonly owner: string;
+}
+
+const mostRows = 20;
+
+export function readUsers(
+  ports: Pick<Ports, "clusters" | "checks">,
+  { ref, name, written }: Stored,
+): Promise<Survey<User>> {
+  return survey(ports, { kind: "object", object: ref }, async (here) => {
+    const { items, gaps } = await readable(here, "pods", {
+      keep: (pod) => ({ use: useBy(pod, name, written), owner: textAt(pod, "metadata", "ownerReferences", 0, "kind") }),
+    });
+    const users = items.flatMap(({ ref: pod, object }) => {
+      const use = (["new", "old", "stopping"] as const).find((one) => one === object.use);
+      return use === undefined ? [] : [{ pod, use, owner: textAt(object, "owner") }];
+    });
+    return { items: users, gaps };
+  });
+}
+
+function usersWords({ items, gaps }: Survey<User>): string {
+  const old = items.filter(({ use }) => use === "old").length;
+  if (old > 0) return `${old} ${old === 1 ? "pod" : "pods"} may still use the old value`;
+  if (gaps.length > 0) return "not all pods could be read";
+  if (items.length === 0) return "no pod mounts or reads it";
+  return items.some(({ use }) => use === "stopping")
+    ? "only stopping pods have the old value"
+    : "every pod that uses it has the current value";
+}
+
+/** It names no pod: everybody who may list runs reads why a step failed. */
+export function whyNotVerified({ ref, external }: Stored, users: Survey<User>): Refusal | null {
+  if (external !== null && !isSynced(external.object))
+    return refuse(
+      "not-confirmed",
+      `${titleOf(ref)} is not synced from its store, so it may hold an old value.`,
+      `To see why: \`/ops secrets ${typedName(ref)}\``,
+    );
+  if (users.gaps.length === 0 && users.items.every(({ use }) => use !== "old")) return null;
+  return refuse(
+    "not-confirmed",
+    `${titleOf(ref)}: ${usersWords(users)}.`,
+    `To see which: \`/ops secrets ${typedName(ref)}\``,
+  );
+}
+
+export function oneSecret(
+  stored: Stored,
+  users: Survey<User>,
+  { gaps, now }: { readonly gaps: readonly string[]; readonly now: number },
+): Message {
+  const { ref, written, external } = stored;
+  const title = `${titleOf(ref)}: ${isFailing(stored) ? "not synced from its store" : usersWords(users)}`;
+  const old = ["old", "stopping"].flatMap((wanted) => users.items.filter(({ use }) => use === wanted));
+  const rows = old.slice(0, mostRows).map(({ pod, use, owner }): readonly Piece[] => {
+    const state =
+      use === "stopping"
+        ? "is stopping"
+        : written === null
+          ? "may be older than the value"
+          : "started before the last write";
+    return [{ kind: "text", text: [code(pod.name), ` (${owner || "no controller"}) ${state}`] }];
+  });
+  return message(title, [
+    { kind: "heading", icon: whyNotVerified(stored, users) === null ? "ok" : "warn", text: title },
+    {
+      kind: "fields",
+      fields: [
+        { label: "Last written", value: [written === null ? "unknown" : time(written)] },
+        { label: "Pods started since", value: [`${users.items.length - old.length} of ${users.items.length}`] },
+        ...(external === null ? [] : [{ label: "External Secrets", value: [syncWords(external, now)] }]),
+      ],
+    },
+    { kind: "list", rows, others: old.length - rows.length, toSee: "Restart these first, then ask again." },
+    ...gapParts([...gaps, ...users.gaps]),
+    { kind: "small", text: ["Programs that read the Secret through the API, or have a copy of it, are not counted."] },
+  ]);
+}

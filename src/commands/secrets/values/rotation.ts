@@ -1,0 +1,88 @@
+// The steps that rotate one Secret, from the objects of its namespace. Pure.
+import { at, numberAt, textAt } from "../../../core/json/json.ts";
+import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { TypedStep } from "../../../core/ports/procedures.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { certificateKind } from "../../../kubernetes/cert-manager.ts";
+import { externalSecretKind, secretNameOf } from "../../../kubernetes/external-secrets.ts";
+import { heldBack } from "../../../changes/drafts/rollout.ts";
+import { workloads } from "../../cluster/workloads/workloads.ts";
+import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import { usesSecret } from "./users.ts";
+
+export const kindsAround = [externalSecretKind, certificateKind, ...workloads];
+
+const mostRestarts = 30;
+
+interface Rotation {
+  readonly steps: readonly TypedStep[];
+  readonly notes: readonly string[];
+}
+
+export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation | Refusal {
+  const { name, cluster } = secret;
+  const externals = around.filter(
+    ({ ref, object }) => ref.kind.kind === "ExternalSecret" && secretNameOf(object) === name,
+  );
+  const certificates = around.filter(({ object }) => textAt(object, "spec", "secretName") === name);
+  const holders = new Map(around.filter(({ ref }) => isRollout(ref)).map((one) => [one, holderOf(one, around)]));
+  const uses = (one: Live) => usesSecret(at((holders.get(one) ?? one).object, "spec", "template", "spec"), name);
+  // A restart of the Deployment that holds a Rollout's template would start a release.
+  const lent = new Set(holders.values());
+  const users = around.filter((one) => uses(one) && !lent.has(one));
+  const held = users.filter(({ object }) => at(object, "spec", "paused") === true || heldBack(object) !== null);
+  const sources = [...externals.map(stepOn("refresh")), ...certificates.map(stepOn("renew"))];
+  const restarted = users.filter((one) => !held.includes(one));
+  const restarts = restarted.map(stepOn("restart"));
+  const show = `secrets ${typedName(secret)}`;
+  if (sources.length + restarts.length === 0)
+    return refuse(
+      "bad-argument",
+      `${fullName(secret)} has no ExternalSecret, no Certificate and no workload that the bot can restart.`,
+      `To see who uses it: \`/ops ${show}\``,
+    );
+  if (restarts.length > mostRestarts)
+    return refuse(
+      "over-limit",
+      `${restarts.length} workloads use ${fullName(secret)}, and a rotation restarts at most ${mostRestarts}.`,
+      `Write a runbook for them. To see who uses it: \`/ops ${show}\``,
+    );
+  return {
+    steps: [
+      ...sources,
+      ...restarts,
+      { name: "verify", role: "step", command: `${show} --verify`, cluster, timeoutMs: rolloutWithinMs },
+      { name: "report", role: "finally", command: show, cluster, timeoutMs: rolloutWithinMs },
+    ],
+    notes: [
+      ...(sources.length === 0 ? ["No ExternalSecret or Certificate fills this Secret. Change its value first."] : []),
+      ...(externals.length > 0 ? ["Change the value in the store first. The bot does not check that it is new."] : []),
+      ...held.map(({ ref }) => `${ref.kind.kind} ${ref.name} is left out: a restart would not replace its pods.`),
+      ...around
+        .filter((one) => lent.has(one) && uses(one) && numberAt(one.object, 0, "status", "replicas") > 0)
+        .map(({ ref }) => `${ref.kind.kind} ${ref.name} has pods beside its Rollout's. They keep the old value.`),
+      ...restarted
+        .filter(({ ref, object }) => isRollout(ref) && numberAt(object, 1, "spec", "replicas") === 1)
+        .map(({ ref }) => `The only pod of Rollout ${ref.name} stops before the new one starts.`),
+      "The old value is not revoked.",
+    ],
+  };
+}
+
+/** What its `workloadRef` names. */
+function holderOf({ object }: Live, around: readonly Live[]): Live | undefined {
+  const named = at(object, "spec", "workloadRef");
+  return around.find(({ ref }) => ref.kind.kind === textAt(named, "kind") && ref.name === textAt(named, "name"));
+}
+
+const stepOn =
+  (verb: string) =>
+  ({ ref }: Live): TypedStep => ({
+    name: `${verb} ${ref.name}`,
+    role: "step",
+    command: `${verb} ${typedName(ref)}`,
+    cluster: ref.cluster,
+    timeoutMs: rolloutWithinMs,
+  });

@@ -1,0 +1,56 @@
+// The Secrets of a cluster without their values, each with the ExternalSecret that fills it.
+import { numberAt, textAt } from "../../../core/json/json.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { age } from "../../../kubernetes/age.ts";
+import { statusTime } from "../../../kubernetes/cert-manager.ts";
+import { externalSecretKind, isSynced, secretNameOf, syncProblem } from "../../../kubernetes/external-secrets.ts";
+import { createdAt } from "../../../kubernetes/writers.ts";
+import { type Reading, readable } from "../../../kubernetes/live/in-clusters.ts";
+import { shortName } from "../../checks/findings/mends.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import type { Survey } from "./survey.ts";
+import { writtenAt } from "./users.ts";
+
+export interface Stored {
+  /** The Secret, or the ExternalSecret where the Secret was not seen. */
+  readonly ref: ObjectRef;
+  /** Of the Secret. */
+  readonly name: string;
+  readonly created: number | null;
+  readonly written: number | null;
+  /** Of several, one that fails. */
+  readonly external: Live | null;
+}
+
+/** One by its name, or all but Helm's records of releases. */
+export async function readStored(here: Reading, only: string | null): Promise<Survey<Stored>> {
+  const [secrets, externals] = await Promise.all([
+    readable(here, "secrets", {
+      fieldSelector: only === null ? "type!=helm.sh/release.v1" : `metadata.name=${only}`,
+      outline: "names",
+      keep: (secret) => ({ created: createdAt(secret) * 1_000, written: writtenAt(secret) }),
+    }),
+    readable(here, externalSecretKind),
+  ]);
+  const all = new Map<string, Stored>();
+  for (const { ref, object } of secrets.items) {
+    const times = { created: numberAt(object, 0, "created"), written: numberAt(object, 0, "written") || null };
+    all.set(shortName(ref), { ref, name: ref.name, ...times, external: null });
+  }
+  for (const external of externals.items) {
+    const name = secretNameOf(external.object);
+    const key = shortName({ ...external.ref, name });
+    const known = all.get(key);
+    if (known === undefined ? only !== null : isFailing(known)) continue;
+    all.set(key, { ref: external.ref, name, created: null, written: null, ...known, external });
+  }
+  return { items: [...all.values()], gaps: [...secrets.gaps, ...externals.gaps] };
+}
+
+export const isFailing = ({ external }: Stored): boolean => external !== null && !isSynced(external.object);
+
+export function syncWords({ object }: Live, now: number): string {
+  const store = textAt(object, "spec", "secretStoreRef", "name") || "its store";
+  if (!isSynced(object)) return `not synced from ${store}: ${syncProblem(object)}`;
+  return `synced from ${store} ${age(now - (statusTime(object, "refreshTime") ?? now))} ago`;
+}

@@ -1,0 +1,41 @@
+// Reads each cluster of a target, and says what could not be read.
+import type { Part } from "../../../core/messages/message.ts";
+import { clusterIn, type Target } from "../../../core/verbs/params.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { Reading } from "../../../kubernetes/live/in-clusters.ts";
+import { clusterOf } from "../../../kubernetes/live/live.ts";
+import { scopeIn } from "../../../kubernetes/live/place.ts";
+
+export interface Survey<T> {
+  readonly items: readonly T[];
+  readonly gaps: readonly string[];
+}
+
+/** Of an object, its namespace is read. */
+export async function survey<T>(
+  ports: Pick<Ports, "clusters" | "checks">,
+  target: Target,
+  read: (here: Reading) => Promise<Survey<T>>,
+): Promise<Survey<T>> {
+  const only = clusterIn(target);
+  const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
+  const namespace =
+    target.kind === "object" ? target.object.namespace : target.kind === "namespace" ? target.namespace : null;
+  const all = await Promise.all(
+    names.map(async (name): Promise<Survey<T>> => {
+      const cluster = clusterOf(ports.clusters, name);
+      if (isRefusal(cluster)) return { items: [], gaps: [cluster.message] };
+      return read({ ports, cluster, namespace, scope: scopeIn(cluster, namespace) });
+    }),
+  );
+  return { items: all.flatMap(({ items }) => items), gaps: [...new Set(all.flatMap(({ gaps }) => gaps))] };
+}
+
+export const gapParts = (gaps: readonly string[]): readonly Part[] =>
+  gaps.map((gap) => ({ kind: "small", text: [`Not read: ${gap}`] }));
+
+export function headline(what: string, { items, gaps }: Survey<unknown>, troubled: number): string {
+  const trouble = troubled === 0 ? "" : `, ${troubled} ${troubled === 1 ? "needs" : "need"} attention`;
+  return `${what}${gaps.length > 0 ? " (incomplete)" : ""}: ${items.length || "none"} found${trouble}`;
+}

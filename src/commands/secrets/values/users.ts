@@ -1,0 +1,36 @@
+// Which pods mount or read a Secret, and which of them started before it was last written.
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { createdAt } from "../../../kubernetes/writers.ts";
+
+/** Pull secrets do not count: the kubelet reads them at each pull. */
+export function usesSecret(podSpec: Json | undefined, name: string): boolean {
+  const containers = ["initContainers", "containers", "ephemeralContainers"].flatMap((key) => listAt(podSpec, key));
+  return [
+    ...containers.flatMap((one) => listAt(one, "envFrom")).map((one) => at(one, "secretRef", "name")),
+    ...containers.flatMap((one) => listAt(one, "env")).map((one) => at(one, "valueFrom", "secretKeyRef", "name")),
+    ...listAt(podSpec, "volumes").flatMap((volume) => [
+      at(volume, "secret", "secretName"),
+      at(volume, "csi", "nodePublishSecretRef", "name"),
+      ...listAt(volume, "projected", "sources").map((one) => at(one, "secret", "name")),
+    ]),
+  ].includes(name);
+}
+
+/** In ms: the last write of a manager that owns values. null where the Secret keeps no such record. */
+export function writtenAt(secret: KubeObject): number | null {
+  const times = listAt(secret, "metadata", "managedFields")
+    .filter((one) => ["f:data", "f:stringData"].some((key) => at(one, "fieldsV1", key) !== undefined))
+    .flatMap((one) => Date.parse(textAt(one, "time")) || []);
+  return times.length === 0 ? null : Math.max(...times);
+}
+
+export type Use = "new" | "old" | "stopping";
+
+/** null: it does not use the Secret, or has ended. Without a time of writing, no pod is known to be new. */
+export function useBy(pod: KubeObject, name: string, written: number | null): Use | null {
+  if (!usesSecret(pod.spec, name) || ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"))) return null;
+  // Both times are the API server's, so a node's clock does not matter.
+  if (written !== null && createdAt(pod) * 1_000 >= written) return "new";
+  return textAt(pod, "metadata", "deletionTimestamp") === "" ? "old" : "stopping";
+}

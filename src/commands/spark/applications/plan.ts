@@ -1,0 +1,82 @@
+// What the plans of all verbs on Spark share: their rights, their goal, and the older verbs that do the same.
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import { canonicalJson } from "../../../core/json/digest.ts";
+import { type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { exactName, fullName, type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { Draft, Goal, Invocation } from "../../../core/records/plan.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import { type SparkExpected, sparkJudge } from "../../../kubernetes/judges/spark.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
+import {
+  hasEnded,
+  isSchedule,
+  isSuspended,
+  runSpecOf,
+  sparkGroup,
+  stateOf,
+  submissionOf,
+} from "../../../kubernetes/spark/application.ts";
+import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+export const onApplications = (...verbs: readonly string[]): AccessRule => ({
+  group: sparkGroup,
+  resource: "sparkapplications",
+  verbs,
+});
+
+export const patchBoth: readonly AccessRule[] = [
+  onApplications("patch"),
+  { group: sparkGroup, resource: "scheduledsparkapplications", verbs: ["patch"] },
+];
+
+type Unnamed<T> = T extends unknown ? Omit<T, "name"> : never;
+
+export function goalOf(object: ObjectRef, expected: Unnamed<SparkExpected>): Goal {
+  return { kind: "status", object, judge: sparkJudge.name, expected: { ...expected, name: typedName(object) } };
+}
+
+export const asApply = ({ cluster, namespace }: ObjectRef): Invocation => ({
+  verb: "apply",
+  args: { cluster, ...(namespace === null ? {} : { namespace }) },
+});
+
+export const asDelete = (ref: ObjectRef): Invocation => ({ verb: "delete", args: { target: exactName(ref) } });
+
+export const ownersOf = ({ object, ref }: Live): readonly RiskFact[] =>
+  ownershipFacts(object, fullName(ref), noNeighbours);
+
+export const seeState = (ref: ObjectRef): string => `Its state: \`/ops spark status ${typedName(ref)}\``;
+
+export const workIsLost = "The current run is stopped. Its work is lost, and what it has written stays.";
+export const notAcknowledged = "The operator does not acknowledge this. The bot confirms only that it is stored.";
+
+/** The operator starts again after a change of any other field: its event_filter.go. */
+function restartingPart(object: JsonObject): string {
+  const { suspend: _suspend, timeToLiveSeconds: _time, ...others } = mapAt(object, "spec");
+  return canonicalJson(others);
+}
+
+/** How `apply` reads back an application or a schedule. */
+export function appliedGoal(
+  ref: ObjectRef,
+  live: KubeObject | null,
+  after: KubeObject,
+): Pick<Draft, "goals" | "notes"> {
+  const { misread } = sizeOf(runSpecOf(after));
+  const ends = (goal: Goal, ...notes: readonly string[]) => ({ goals: [goal], notes: [...misread, ...notes] });
+  const stored: Goal = { kind: "present", object: ref };
+  if (isSchedule(after))
+    return live === null && !isSuspended(after)
+      ? ends(goalOf(ref, { until: "scheduled" }))
+      : ends(stored, notAcknowledged);
+  const isRestarted = live === null || restartingPart(live) !== restartingPart(after);
+  if (!isRestarted && (hasEnded(live) || isSuspended(live) === isSuspended(after))) return ends(stored);
+  const lost = live === null || hasEnded(live) || isSuspended(live) ? [] : [workIsLost];
+  if (isSuspended(after)) return ends(goalOf(ref, { until: "suspended", isRestarted }), ...lost);
+  // The operator never saw the suspension, so it has nothing to start.
+  if (!isRestarted && !stateOf(live).startsWith("SUSPEND")) return ends(stored);
+  const from = live === null ? "" : submissionOf(live);
+  return ends(goalOf(ref, { until: "running", from }), `${ref.name} starts a new run.`, ...lost);
+}

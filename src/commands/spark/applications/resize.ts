@@ -1,0 +1,90 @@
+// The flags of a re-run, as a change of the run's spec.
+import { at, isJsonObject, type JsonObject } from "../../../core/json/json.ts";
+import { type ArgsOf, flagOf, wholeNumber, withExample } from "../../../core/verbs/params.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Role, roles } from "../../../kubernetes/spark/application.ts";
+import { sparkAmount, sparkMiB } from "../../../kubernetes/spark/memory.ts";
+import { sizeOf } from "../../../kubernetes/spark/size.ts";
+
+/** Spark refuses a heap under 450m. The upper bound catches bytes typed as MiB. */
+const leastMiB = { heap: 450, overhead: 1, most: 4096 * 1024 };
+
+function memoryFlag(role: Role, part: "heap" | "overhead") {
+  const read = (text: string): string | Refusal => {
+    const mib = sparkMiB(text);
+    if (mib !== null && mib >= leastMiB[part] && mib <= leastMiB.most) return sparkAmount(mib);
+    const range = `${sparkAmount(leastMiB[part])} to ${sparkAmount(leastMiB.most)}`;
+    return refuse(
+      "bad-argument",
+      `“${text}” can't be the ${role} ${part}: it takes a whole number with Spark's unit m or g, from ${range}.`,
+      "Write 1.5 GiB as 1536m.",
+    );
+  };
+  const example = `spark rerun orders-rollup --${role}-${part === "heap" ? "memory" : part} 4g`;
+  return flagOf({ usage: "MEMORY", summary: `the ${role} ${part}, such as 4g or 512m` }, withExample(example, read));
+}
+
+function readImage(text: string): string | Refusal {
+  if (/^[a-z0-9][\w./:@-]{0,400}$/.test(text)) return text;
+  return refuse("bad-argument", `“${text}” is not the name of an image.`, "Write it as REGISTRY/NAME:TAG.");
+}
+
+const count = {
+  usage: "N",
+  summary: "how many executors; with dynamic allocation, how many at most",
+  min: 1,
+  max: 10_000,
+};
+
+export const resizeParams = {
+  driverMemory: memoryFlag("driver", "heap"),
+  driverOverhead: memoryFlag("driver", "overhead"),
+  executorMemory: memoryFlag("executor", "heap"),
+  executorOverhead: memoryFlag("executor", "overhead"),
+  executors: flagOf(count, wholeNumber(count)),
+  image: flagOf(
+    { usage: "IMAGE", summary: "another image for driver and executors" },
+    withExample("spark rerun orders-rollup --image registry.example/spark:4.0.1", readImage),
+  ),
+};
+export type Resize = ArgsOf<typeof resizeParams>;
+
+export function merged(base: JsonObject, patch: JsonObject): JsonObject {
+  const changed = Object.entries(patch).map(([key, value]) => {
+    const old = at(base, key);
+    return [key, isJsonObject(old) && isJsonObject(value) ? merged(old, value) : value];
+  });
+  return { ...base, ...Object.fromEntries(changed) };
+}
+
+/** A merge patch of the spec. It sets fields, since the operator lets them win over sparkConf. */
+export function resizePatch(spec: JsonObject, args: Resize): JsonObject {
+  const patch = [...roles.map((role) => ofRole(role, args)), ofCount(spec, args)].reduce(merged);
+  const size = sizeOf(merged(spec, patch));
+  // Kubernetes refuses a pod whose limit is under its request.
+  const limits = roles.filter((role) => size[role].limit < size[role].request);
+  return limits
+    .map((role): JsonObject => ({ [role]: { memoryLimit: sparkAmount(size[role].request) } }))
+    .reduce(merged, patch);
+}
+
+function ofRole(role: Role, args: Resize): JsonObject {
+  const fields = { memory: args[`${role}Memory`], memoryOverhead: args[`${role}Overhead`], image: args.image };
+  const set = Object.entries(fields).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]]));
+  return set.length === 0 ? {} : { [role]: Object.fromEntries(set) };
+}
+
+function ofCount(spec: JsonObject, { executors }: Resize): JsonObject {
+  if (executors === undefined) return {};
+  const { isDynamic, least } = sizeOf(spec).executors;
+  if (!isDynamic) return { executor: { instances: executors } };
+  // Spark refuses to start with more than the maximum, by whichever of these it is told to.
+  const first = Math.min(Math.max(least, 1), executors);
+  const bounds = { minExecutors: Math.min(least, executors), initialExecutors: first, maxExecutors: executors };
+  const isByField = at(spec, "dynamicAllocation", "enabled") === true;
+  const keys = Object.entries(bounds).map(([key, value]) => [`spark.dynamicAllocation.${key}`, String(value)]);
+  return {
+    executor: { instances: first },
+    ...(isByField ? { dynamicAllocation: bounds } : { sparkConf: Object.fromEntries(keys) }),
+  };
+}

@@ -1,0 +1,51 @@
+// The state of applications and schedules in words.
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { Button, Icon, Part } from "../../../core/messages/message.ts";
+import { momentAt } from "../../diagnose/times.ts";
+import {
+  executorsOf,
+  hasEnded,
+  hasFailed,
+  isSchedule,
+  isSuspended,
+  stateOf,
+} from "../../../kubernetes/spark/application.ts";
+
+/** As kubectl shows it, and what is asked for but not so yet. */
+export function shownState(object: JsonObject): string {
+  if (isSchedule(object)) return isSuspended(object) ? "Suspended" : textAt(object, "status", "scheduleState") || "New";
+  const state = stateOf(object);
+  return isSuspended(object) && !hasEnded(object) && !state.startsWith("SUSPEND") ? `${state}, to be suspended` : state;
+}
+
+export const isFailing = (object: JsonObject): boolean =>
+  hasFailed(object) || shownState(object) === "FailedValidation";
+
+export function iconOf(object: JsonObject): Icon {
+  if (isFailing(object)) return "stop";
+  const state = shownState(object);
+  return state === "RUNNING" ? "run" : ["COMPLETED", "Scheduled"].includes(state) ? "ok" : "wait";
+}
+
+/** From the last submission to its end, or until now; null where nothing tells. */
+export function ranMs(app: JsonObject, now: number): number | null {
+  const start = momentAt(app, "status", "lastSubmissionAttemptTime");
+  const isOn = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(stateOf(app));
+  const end = isOn ? now : momentAt(app, "status", "terminationTime");
+  return start === null || end === null || end < start ? null : end - start;
+}
+
+/** `2 running, 3 failed`; "" without any. */
+export function executorStates(app: JsonObject): string {
+  const alike = Map.groupBy(executorsOf(app), ({ state }) => state.toLowerCase());
+  return [...alike].map(([state, all]) => `${all.length} ${state}`).join(", ");
+}
+
+export const button = (label: string, verb: string, ref: ObjectRef, flags = ""): Button => ({
+  ...{ action: "run-command", label },
+  value: `${verb} ${typedName(ref)} ${flags}`.trim(),
+});
+
+export const line = (text: string): Part => ({ kind: "text", text: [text] });
+export const small = (text: string): Part => ({ kind: "small", text: [text] });

@@ -1,0 +1,31 @@
+// What `switch` and `canary` share: one patch, which the policy also decides as `apply`.
+import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { fullName, typedName } from "../../../core/kube/kube.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
+import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+export function routingChange(live: Live, body: Json): Pick<Draft, "changes" | "risks" | "alsoDecidedAs"> {
+  const { object, ref } = live;
+  const change = patchOf(live, mapAt(body));
+  return {
+    changes: [{ ...change, call: { ...change.call, contentType: mergePatch } }],
+    risks: ownershipFacts(object, fullName(ref), { autoscalers: [], disruptionBudgets: [] }),
+    alsoDecidedAs: { verb: "apply", args: { cluster: ref.cluster, namespace: ref.namespace ?? "" } },
+  };
+}
+
+/** Flagger and Argo Rollouts set selectors and weights themselves. */
+export function whyControlled({ object, ref }: Live): Refusal | null {
+  const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+  const isArgo = at(object, "spec", "selector", "rollouts-pod-template-hash") !== undefined;
+  if (owner === undefined && !isArgo) return null;
+  const who = owner === undefined ? "Argo Rollouts" : `${textAt(owner, "kind")} ${textAt(owner, "name")}`;
+  return refuse(
+    "bad-argument",
+    `${who} controls ${fullName(ref)} and would revert the change.`,
+    `Change it there. Details: \`/ops describe ${typedName(ref)}\``,
+  );
+}

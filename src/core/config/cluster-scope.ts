@@ -1,0 +1,124 @@
+// Tells which cluster an outside system's data belongs to, by the system's cluster label and aliases.
+import { type Refusal, refuse } from "../refusal.ts";
+
+type Labels = Readonly<Record<string, string>>;
+
+/** What the configuration says about the clusters of one server. */
+export interface ClusterScope {
+  /** The clusters whose data it may hold. */
+  readonly clusters: readonly string[];
+  /** All clusters of the configuration. */
+  readonly known: readonly string[];
+  /** null: none is configured, so queries get no matcher. */
+  readonly label: string | null;
+  /** Value of the label → cluster. */
+  readonly aliases: Labels;
+}
+
+/** Fits data whose label has one of the values. */
+export interface ClusterMatcher {
+  readonly label: string;
+  readonly values: readonly string[];
+}
+
+/** What a server answers with when it is asked about one cluster. */
+export interface ClusterView {
+  readonly scope: ClusterScope;
+  /** The clusters whose data the answer may hold. */
+  readonly clusters: readonly string[];
+  readonly matcher: ClusterMatcher | null;
+}
+
+/** The label that names no configured cluster. `value` is "" where it is missing. */
+export interface UnknownCluster {
+  readonly label: string;
+  readonly value: string;
+}
+
+/** The label of kubernetes-mixin. Alerts are read by it even where no label is configured. */
+export const defaultLabel = "cluster";
+
+export const emptyScope: ClusterScope = { clusters: [], known: [], label: null, aliases: {} };
+/** Of a port that is not narrowed. */
+export const emptyView: ClusterView = { scope: emptyScope, clusters: [], matcher: null };
+
+/** A server that can't be narrowed to the cluster answers with all of its own. */
+export function viewOf(scope: ClusterScope, cluster: string | null): ClusterView {
+  const { label } = scope;
+  if (label === null) return { scope, clusters: scope.clusters, matcher: null };
+  const clusters = cluster !== null && scope.clusters.includes(cluster) ? [cluster] : scope.clusters;
+  return { scope, clusters, matcher: { label, values: clusters.flatMap((one) => labelValues(scope, one)) } };
+}
+
+/** The aliases of a cluster, then its name, unless that name is an alias itself. */
+export function labelValues({ aliases }: ClusterScope, cluster: string): readonly string[] {
+  const own = Object.keys(aliases).filter((value) => aliases[value] === cluster);
+  return Object.hasOwn(aliases, cluster) ? own : [...own, cluster];
+}
+
+/** An RE2 pattern that fits these values and no others. */
+export const valuesPattern = (values: readonly string[]): string =>
+  values.map((value) => value.replaceAll(/[\\.+*?()|[\]{}^$]/g, "\\$&")).join("|");
+
+function clusterNamed({ aliases, known }: ClusterScope, value: string): string | null {
+  if (Object.hasOwn(aliases, value)) return aliases[value] ?? null;
+  return known.includes(value) ? value : null;
+}
+
+/** `senders`: the servers that these labels may come from. Never guesses between two clusters. */
+export function clusterOfLabels(senders: readonly ClusterScope[], labels: Labels): string | UnknownCluster {
+  const read = (label: string): string => (Object.hasOwn(labels, label) ? (labels[label] ?? "") : "");
+  const readings = senders.map((scope) => {
+    const label = scope.label ?? defaultLabel;
+    return { scope, label, value: read(label) };
+  });
+  const labelled = readings.filter(({ value }) => value !== "");
+  const [first] = labelled;
+  if (first !== undefined)
+    return only(labelled.map(({ scope, value }) => clusterNamed(scope, value))) ?? unknownBy(first);
+  // `cluster=staging` is not about production, even where another label is configured.
+  const named = only(senders.map((scope) => clusterNamed(scope, read(defaultLabel))));
+  const label = senders.find((scope) => scope.label !== null)?.label ?? defaultLabel;
+  return named ?? only(senders.flatMap(({ clusters }) => clusters)) ?? { label, value: "" };
+}
+
+const unknownBy = ({ label, value }: UnknownCluster): UnknownCluster => ({ label, value });
+
+function only(clusters: readonly (string | null)[]): string | null {
+  const [first, second] = new Set(clusters.filter((one) => one !== null));
+  return second === undefined ? (first ?? null) : null;
+}
+
+export const formatClusters = ({ clusters }: Pick<ClusterView, "clusters">): string =>
+  new Intl.ListFormat("en").format(clusters);
+
+/** Whether the answer may hold data of another cluster than this one. */
+export const hasOtherCluster = ({ clusters }: ClusterView, cluster: string): boolean =>
+  clusters.some((one) => one !== cluster);
+
+/** "Prometheus (production)" where the query is narrowed. */
+export const formatServer = (title: string, view: ClusterView): string =>
+  view.matcher === null ? title : `${title} (${formatClusters(view)})`;
+
+/** null unless the server holds several clusters and has no label to tell them apart. */
+export function mixedWarning(title: string, view: ClusterView): string | null {
+  if (view.matcher !== null || view.clusters.length < 2) return null;
+  return `${title} may mix data of ${formatClusters(view)}. The bot's admin can set its clusterLabel, or its clusters.`;
+}
+
+/** Refuses where the bot would judge one cluster by data that may be another's. */
+export function checkOneCluster(title: string, view: ClusterView): Refusal | null {
+  if (mixedWarning(title, view) === null) return null;
+  return refuse(
+    "no-metrics",
+    `${title} is not used: it may mix data of ${formatClusters(view)}, and has no clusterLabel.`,
+    "The bot's admin can set its clusterLabel, or name its one cluster in clusters.",
+  );
+}
+
+/** Says why an alert's cluster is unknown, and which key fixes that. `section` is where the key belongs. */
+export function formatUnknownCluster({ label, value }: UnknownCluster, section: string): string {
+  return value === ""
+    ? `It has no label ${label}, and several clusters are possible. The bot's admin can add that label in Prometheus, or set clusterLabel or clusters under ${section}.`
+    : `Its label ${label}="${value}" names no configured cluster. The bot's admin can add that value to clusterAliases under ${section}.`;
+}

@@ -1,0 +1,194 @@
+// Settings, defined once: a definition is a JSON Schema that also knows the type and the defaults of what it lets through.
+import type { Json, JsonObject } from "../json/json.ts";
+import { readDuration } from "../verbs/params.ts";
+import { isRefusal } from "../refusal.ts";
+
+/** A part of a JSON Schema (2020-12), as far as it is used here. */
+export interface Schema {
+  readonly description?: string;
+  readonly type?: string | readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+  readonly additionalProperties?: boolean | Schema;
+  readonly items?: Schema;
+  readonly enum?: readonly (string | boolean)[];
+  readonly pattern?: string;
+  readonly minLength?: number;
+  readonly maxLength?: number;
+  readonly minItems?: number;
+  readonly maxItems?: number;
+  readonly minProperties?: number;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly default?: Json;
+  readonly examples?: readonly (string | number)[];
+  readonly if?: Schema;
+  readonly else?: Schema;
+  readonly $ref?: string;
+  readonly $defs?: Readonly<Record<string, Schema>>;
+  readonly $schema?: string;
+  readonly title?: string;
+  readonly [oldName]?: string;
+  readonly [check]?: Check;
+}
+
+// Symbols, so that neither JSON nor a validator holds them.
+export const oldName: unique symbol = Symbol("old name");
+export const check: unique symbol = Symbol("check");
+const reads: unique symbol = Symbol("reads");
+const unit: unique symbol = Symbol("unit");
+
+/** What is wrong, where, and what came. */
+export interface Problem {
+  readonly path: readonly (string | number)[];
+  readonly says: string;
+  readonly came?: string;
+}
+
+/** What a JSON Schema cannot say of a value that it lets through; paths begin at the value. */
+export type Check = (written: Json) => readonly Problem[];
+
+/** `expiresIn: 5m` is read as `expiresInMs: 300000`, and `from: 08:00` as `fromMinute: 480`. */
+type Unit = "" | "Ms" | "Minute";
+
+export interface Setting<Value = unknown, In extends Unit = Unit> extends Schema {
+  readonly [reads]: (written: Json) => Value;
+  readonly [unit]: In;
+}
+
+/** What is read where the definition lets something through. */
+export type ValueOf<S> = S extends Setting<infer Value> ? Value : never;
+type UnitOf<S> = S extends Setting<unknown, infer In> ? In : "";
+
+interface More extends Schema {
+  /** The key's name in older files, which goes on working. */
+  readonly was?: string;
+  readonly check?: Check;
+}
+
+/** A kind of value; `read` makes it of what the schema has let through. */
+export function kind<Value, In extends Unit = "">(
+  schema: More,
+  read: (written: Json) => Value = (written) => written as Value,
+  readIn: In = "" as In,
+): <const M extends More = object>(description: string, more?: M & More) => Setting<Value, In> & HasDefault<M> {
+  return (description, more) => {
+    const shown =
+      typeof more?.default === "string" && schema.examples !== undefined ? { examples: [more.default] } : {};
+    const { was, check: held, ...rest }: More = { ...schema, description, ...shown, ...more };
+    const hidden = { ...(was && { [oldName]: was }), ...(held && { [check]: held }) };
+    return { ...rest, ...hidden, [reads]: read, [unit]: readIn } as never;
+  };
+}
+
+type Settings = Readonly<Record<string, Setting>>;
+type Present<P extends Settings, R> = { [K in keyof P]: K extends R ? K : P[K] extends Defaulted ? K : never }[keyof P];
+interface Defaulted {
+  readonly default: Json;
+}
+type HasDefault<M> = M extends Defaulted ? Defaulted : unknown;
+type Named<P extends Settings, K extends keyof P> = {
+  readonly [N in K as `${N & string}${UnitOf<P[N]>}`]: ValueOf<P[N]>;
+};
+/** Keys that are required or have a default are there; the others may be. */
+type ObjectOf<P extends Settings, R> = Flat<
+  Named<P, Present<P, R>> & Partial<Named<P, Exclude<keyof P, Present<P, R>>>>
+>;
+type Flat<T> = { [K in keyof T]: T[K] };
+
+export function object<
+  const P extends Settings,
+  const R extends keyof P & string = never,
+  const M extends More = object,
+>(
+  description: string,
+  required: readonly R[],
+  properties: P,
+  more?: M & More,
+): Setting<ObjectOf<P, R>, ""> & { readonly properties: P } & HasDefault<M> {
+  const schema = { type: "object", additionalProperties: false, properties, required };
+  const read = (written: Json): ObjectOf<P, R> => {
+    const entries = Object.entries(properties).flatMap(([key, setting]) => {
+      const value = (written as JsonObject)[key] ?? setting.default;
+      return value === undefined ? [] : [[`${key}${setting[unit]}`, setting[reads](value)]];
+    });
+    return Object.fromEntries(entries) as ObjectOf<P, R>;
+  };
+  return kind(schema, read)(description, more) as never;
+}
+
+/** An object that can be left out, as each of its keys can. */
+export function optional<const P extends Settings>(description: string, properties: P) {
+  return object(description, [], properties, { default: {} });
+}
+
+export function list<Value, const M extends More = object>(
+  description: string,
+  items: Setting<Value>,
+  more?: M & More,
+) {
+  const read = (written: Json): readonly Value[] => (written as readonly Json[]).map((one) => items[reads](one));
+  return kind({ type: "array", items, maxItems: 10_000 }, read)(description, more);
+}
+
+/** Keys that people choose, each with such a value. */
+export function map<Value, const M extends More = object>(
+  description: string,
+  values: Setting<Value>,
+  more?: M & More,
+) {
+  const read = (written: Json): Readonly<Record<string, Value>> =>
+    Object.fromEntries(Object.entries(written as JsonObject).map(([key, one]) => [key, values[reads](one)]));
+  return kind({ type: "object", additionalProperties: values }, read)(description, more);
+}
+
+export const choice = <const V extends string>(values: readonly V[]) => kind<V>({ type: "string", enum: values });
+export const flag = kind<boolean>({ type: "boolean" });
+export const whole = kind<number>({ type: "integer" });
+export const text = kind<string>({ type: "string", minLength: 1, maxLength: 500 });
+export const file = kind<string>({ type: "string", minLength: 1, maxLength: 4096 });
+export const duration = kind({ type: "string", pattern: "^[0-9]{1,6}[smhd]$", examples: ["15m"] }, ms, "Ms");
+/** The name of an environment variable: secrets never stand in the file. */
+export const variable = kind<string>({ type: "string", pattern: "^[A-Z][A-Z0-9_]{0,127}$", examples: ["API_TOKEN"] });
+
+/** A list, or one value in its place. */
+export function namesOf<Name extends string>(more: More = {}) {
+  const schema = { type: ["array", "string"], items: { type: "string", minLength: 1, maxLength: 253 } };
+  const read = (written: Json) => (typeof written === "string" ? [written] : written) as readonly Name[];
+  return kind({ ...schema, minItems: 1, minLength: 1, maxItems: 10_000, ...more }, read);
+}
+export const names = namesOf<string>();
+
+/** The same setting, read further. */
+export function readAs<Value, In extends Unit, Made>(
+  setting: Setting<Value, In>,
+  make: (read: Value) => Made,
+): Setting<Made, In> {
+  return { ...setting, [reads]: (written) => make(setting[reads](written)) };
+}
+
+/** Reads what the schema has let through; for what is left out, give `{}`. */
+export function readSetting<Value>(setting: Setting<Value>, written: Json): Value {
+  return setting[reads](written);
+}
+
+function ms(written: Json): number {
+  const read = readDuration(String(written));
+  if (isRefusal(read)) throw new Error(`the schema let a wrong duration through: ${String(written)}`);
+  return read;
+}
+
+/** A section of the configuration that is defined outside src/config, such as the settings of an outside system. */
+export interface Section<Value = unknown> {
+  /** Its key in the file. */
+  readonly name: string;
+  readonly setting: Setting<Value>;
+  /** A change of it needs approval, as a change of the policy does. */
+  readonly isCountersigned: boolean;
+}
+
+/** null where the file does not have it. */
+export function sectionIn<Value>({ name, setting }: Section<Value>, file: JsonObject): Value | null {
+  const written = file[name];
+  return written === undefined ? null : readSetting(setting, written);
+}

@@ -1,0 +1,115 @@
+// The times of a schedule as people type them: always one meaning in one zone, or a refusal that names the place.
+import { nearest } from "../text/nearest.ts";
+import { isRefusal, type Refusal } from "../refusal.ts";
+import type { Timing } from "../time/timing.ts";
+import { isZone, shownAt } from "../time/zone.ts";
+import { readClock, readStarts } from "./read-starts.ts";
+import { clockText, dayMs, minuteAfter, minuteMs, wallsOf } from "./wall.ts";
+import { wrong } from "./wrong.ts";
+
+const leastMinutes = 5;
+const longest = 400;
+
+/** `here.zone` is for a text that names none. */
+export function readTiming(text: string, here: { readonly zone: string; readonly now: number }): Timing | Refusal {
+  if (text.length > longest) return wrong(`The times have ${text.length} characters.`, `Use at most ${longest}.`);
+  const parts = partsOf(text);
+  const starts = readStarts(parts.starts);
+  if (isRefusal(starts)) return starts;
+  const zone = oneZone(parts.zones, here.zone);
+  if (isRefusal(zone)) return zone;
+  const backAtMinute = parts.until === null ? null : readClock(parts.until, "until");
+  if (isRefusal(backAtMinute)) return backAtMinute;
+  const until = backAtMinute === null ? "" : ` until ${clockText(backAtMinute * minuteMs)}`;
+  const timing = { cron: starts.cron, zone, backAtMinute, words: `${starts.words} ${zone}${until}` };
+  return whyNot(timing, here.now) ?? timing;
+}
+
+/** The last word is a zone after `in`, a time, an interval or five fields, and wherever it looks like Area/City. */
+const beforeZone = [
+  /.+(?= in )/,
+  /(?:.+ at )?(?:\d[\d:]*(?: ?[ap]m)?|noon|midnight)/,
+  /hourly|every (?:\d+ ?)?(?:m|mins?|minutes?|h|hours?)/,
+  /(?:cron )?[\d*]\S*(?: \S+){4}/,
+  /.+(?= [a-z]+\/[a-z])/,
+].map(({ source }) => source);
+const zoneWord = /(?!(?:am|pm|mon|tue|wed|thu|fri|sat|sun)\b)[a-z+-]\S*/;
+const endsInZone = new RegExp(`^(${beforeZone.join("|")}) (?:in )?(${zoneWord.source})$`, "i");
+
+function partsOf(text: string): { starts: string; until: string | null; zones: readonly string[] } {
+  const line = text.trim().replaceAll(/\s+/g, " ");
+  const [variable = "", named] = /\b(?:CRON_)?TZ=(\S*) ?/i.exec(line) ?? [];
+  const [before = "", after] = line.replace(variable, "").split(/\buntil\b(.*)/i);
+  const starts = withoutZone(before.trim());
+  const until = after === undefined ? null : withoutZone(after.trim());
+  const zones = [named, starts.zone, until?.zone].filter((zone) => zone !== undefined);
+  return { starts: starts.rest, until: until?.rest ?? null, zones };
+}
+
+function withoutZone(text: string): { rest: string; zone: string | undefined } {
+  const [, rest = text, zone] = endsInZone.exec(text) ?? [];
+  return { rest: rest.toLowerCase(), zone };
+}
+
+function oneZone(named: readonly string[], otherwise: string): string | Refusal {
+  const read = named.map(readZone);
+  const refusal = read.find(isRefusal);
+  if (refusal !== undefined) return refusal;
+  if (new Set(read).size > 1) return wrong(`The times name several zones: ${named.join(" and ")}.`, "Keep one.");
+  return read[0] ?? spelled(otherwise);
+}
+
+/** Node takes CST for Chicago and BST for Dhaka. */
+function readZone(text: string): string | Refusal {
+  if (!/^(?!utc$|gmt$)[a-z]{1,4}t$/i.test(text)) return spelled(text);
+  return wrong(
+    `The time zone “${text}” is an abbreviation, and those are ambiguous.`,
+    "Write it like America/Chicago, Europe/Berlin or UTC.",
+  );
+}
+
+/** The text with each unknown zone replaced by the one that is spelled most like it. */
+export function withNearestZones(text: string): string {
+  if (text.length > longest) return text;
+  return partsOf(text).zones.reduce(
+    (meant, zone) => (isZone(zone) ? meant : meant.replace(zone, nearestZone(zone) ?? zone)),
+    text,
+  );
+}
+
+const nearestZone = (zone: string): string | undefined => nearest(zone, Intl.supportedValuesOf("timeZone"))[0];
+
+function spelled(zone: string): string | Refusal {
+  if (!isZone(zone))
+    return wrong(`Unknown time zone “${zone}”.`, `Write it like ${nearestZone(zone) ?? "Europe/Berlin"} or UTC.`);
+  const known = new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone;
+  // Node answers Europe/Kyiv with the city's former name.
+  return zone.includes("/") && known.toLowerCase() !== zone.toLowerCase() ? zone : known;
+}
+
+/** More than the fullest day has. */
+const startsChecked = 300;
+
+function whyNot({ cron, zone, backAtMinute, words }: Timing, now: number): Refusal | null {
+  const next = wallsOf(cron);
+  const first = next(shownAt(now, zone));
+  if (first === null)
+    return wrong(`The cron “${cron}” never comes: its months have no such day.`, "Change field 3 or 4.");
+  let start = first;
+  for (let count = 0; count < startsChecked && start <= first + 366 * dayMs; count += 1) {
+    const then = next(start);
+    if (then === null) break;
+    if (then - start < leastMinutes * minuteMs)
+      return wrong(
+        `“${words}” would act at ${clockText(start)} and again at ${clockText(then)}.`,
+        `Leave at least ${leastMinutes} minutes between two starts.`,
+      );
+    if (backAtMinute !== null && minuteAfter(start, backAtMinute) >= then)
+      return wrong(
+        `From the start at ${clockText(start)}, “until ${clockText(backAtMinute * minuteMs)}” reaches the next start at ${clockText(then)}.`,
+        "End it before the next start, or leave “until” out.",
+      );
+    start = then;
+  }
+  return null;
+}

@@ -1,0 +1,47 @@
+// The moments at which a schedule acts, also on the days when clocks change.
+import type { Calendar } from "../policy/policy.ts";
+import type { Timing } from "../time/timing.ts";
+import { momentText, reachedAt, shownAt } from "../time/zone.ts";
+import { dayMs, minuteAfter, minuteMs, type NextWall, wallsOf } from "./wall.ts";
+
+/**
+ * Strictly after; null: never. Times that the clocks skip act once, when the gap ends, and a time that comes twice acts the first
+ * time. With `*` as its hour it acts whenever the clocks show its minute.
+ */
+export function nextTime({ cron, zone }: Timing, afterMs: number): number | null {
+  const next = wallsOf(cron);
+  const isEveryHour = ["*", "*/1"].includes(cron.split(" ")[1] ?? "");
+  for (let wall = next(shownAt(afterMs, zone)); wall !== null; wall = next(wall)) {
+    const moment = reachedAt(wall, zone);
+    if (moment <= afterMs) continue;
+    if (!isEveryHour) return moment;
+    if (shownAt(moment, zone) === wall) return Math.min(moment, byTomorrowsClocks(next, zone, afterMs) ?? moment);
+  }
+  return null;
+}
+
+/** Finds the second coming of a time, which only clocks that have gone back show. */
+function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): number | null {
+  const tomorrow = Math.floor(afterMs / minuteMs) * minuteMs + dayMs;
+  const offset = shownAt(tomorrow, zone) - tomorrow;
+  const wall = next(afterMs + offset);
+  return wall !== null && shownAt(wall - offset, zone) === wall ? wall - offset : null;
+}
+
+/**
+ * When to undo what was due at `startedMs`, as `nextTime` gave it; null: it stays. It is `startedMs` itself where the clocks skip
+ * all the time between the two.
+ */
+export function backAt({ cron, zone, backAtMinute }: Timing, startedMs: number): number | null {
+  if (backAtMinute === null) return null;
+  const shown = shownAt(startedMs, zone);
+  // A start at the end of a gap may stand for a time in it.
+  const meant = Math.min(shown, wallsOf(cron)(shownAt(startedMs - 1, zone)) ?? shown);
+  return Math.max(startedMs, reachedAt(minuteAfter(meant, backAtMinute), zone));
+}
+
+/** By the calendar's own zone. */
+export function isDayOf({ zone, days }: Calendar, ms: number): boolean {
+  const day = momentText(ms, zone).slice(0, 10);
+  return days.some(({ from, until }) => from <= day && day <= until);
+}

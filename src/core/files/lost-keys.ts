@@ -1,0 +1,89 @@
+// The keys of a data directory that a store cannot go on without: which are missing, what that costs, and who may have new ones made.
+import { existsSync, readFileSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { copiedLine } from "../text/written.ts";
+
+/** `audit.vkey` is not among them: it is written again from its private half. */
+export const keyNames = ["requests.key", "secret-tags.key", "audit.pem"] as const;
+export type KeyName = (typeof keyNames)[number];
+
+/** Of a store on which nothing was asked for yet: a first start that was cut short made no others. */
+export const firstKeys: readonly KeyName[] = ["requests.key", "audit.pem"];
+
+export interface KeysOf {
+  /** The data directory: they lie under `keys/`. */
+  readonly directory: string;
+  /** Several replicas write the store, each with the same keys. */
+  readonly isShared: boolean;
+}
+
+/** What a new one in its place costs. */
+const costs: Readonly<Record<KeyName, string>> = {
+  "requests.key":
+    "with a new one, requests, sign-ins and tokens that wait with secret values can't be read any more, and statements get new keys",
+  "secret-tags.key": "with a new one, votes on plans that hold Secrets no longer count",
+  "audit.pem": "with a new one, nothing is changed until a person also accepts that another key signs the audit log",
+};
+
+/** Where whoever runs the machine decides that a store goes on with new keys. */
+export const acceptKeysFile = (directory: string): string => join(directory, "accept-keys");
+
+export const acceptKeysLine = (names: readonly KeyName[]): string => `accept new ${names.join(" ")}`;
+
+export function missingKeys(directory: string, among: readonly KeyName[]): readonly KeyName[] {
+  return among.filter((name) => !existsSync(join(directory, "keys", name)));
+}
+
+/** What a person wrote into it; null where it is not there. Throws where that is no text. */
+function acceptance(directory: string): string | null {
+  const file = acceptKeysFile(directory);
+  return existsSync(file) ? copiedLine(readFileSync(file), file) : null;
+}
+
+/** The keys that a person accepted new ones of; none where the file is not there, or says anything else. */
+export function acceptedKeys(directory: string): readonly KeyName[] {
+  const [accept, fresh, ...named] = (acceptance(directory) ?? "").split(/[\s,]+/);
+  if (accept !== "accept" || fresh !== "new") return [];
+  const known = keyNames.filter((name) => named.includes(name));
+  return known.length === new Set(named).size ? known : [];
+}
+
+/** Once what was accepted is recorded: it counts for no later loss. */
+export function useUpAcceptance(directory: string): void {
+  renameSync(acceptKeysFile(directory), `${acceptKeysFile(directory)}.done`);
+}
+
+/** Of a store that was written with them. Throws with what is lost and what to do, unless a person accepted new ones. */
+export function mustHaveKeys(of: KeysOf, among: readonly KeyName[]): void {
+  const accepted = acceptedKeys(of.directory);
+  const missing = missingKeys(of.directory, among);
+  if (missing.some((name) => !accepted.includes(name))) throw new Error(missingText(of, missing));
+}
+
+export function missingText(of: KeysOf, missing: readonly KeyName[]): string {
+  return `${lostText(of, missing)} ${putBackText(of, missing)}`;
+}
+
+export function lostText({ directory }: Pick<KeysOf, "directory">, missing: readonly KeyName[]): string {
+  const files = missing.map((name) => join(directory, "keys", name)).join(", ");
+  const [are, them] = missing.length === 1 ? ["is", "it"] : ["are", "them"];
+  return `${files} ${are} missing, and the store was written with ${them}.`;
+}
+
+export function putBackText(of: KeysOf, names: readonly KeyName[]): string {
+  const where = of.isShared ? "from another replica, which has the same keys, or from the backup" : "from the backup";
+  const cost = [...new Set(names.map((name) => costs[name]))].join("; ");
+  const lost = of.isShared ? "Where no replica and no backup has them" : "Without a backup";
+  const accept = `write “${acceptKeysLine(names)}” into ${acceptKeysFile(of.directory)} and start the bot again`;
+  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${cost}.${unfitText(of, names)}`;
+}
+
+/** Where something was accepted already, and not that. */
+export function unfitText({ directory }: KeysOf, names: readonly KeyName[]): string {
+  const says = acceptance(directory);
+  const accepted = acceptedKeys(directory);
+  if (says === null || names.every((name) => accepted.includes(name))) return "";
+  // Somebody may have put a key there.
+  const shown = says.replace(/\S{30,}/g, "…").slice(0, 100);
+  return ` Now accept-keys says “${shown}”, and must say “${acceptKeysLine(names)}” and nothing else.`;
+}

@@ -1,0 +1,119 @@
+// A path that the process answers itself: a request as a value, the response as a value.
+
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Log } from "../ports/log.ts";
+import { bodyBudget, type RequestBody } from "./request-body.ts";
+
+export interface WebRequest {
+  /** As it came, after the first `?`. */
+  readonly query: URLSearchParams;
+  /** By lower-case name; of a name that came several times the first. */
+  readonly headers: ReadonlyMap<string, string>;
+  /** "" for GET. */
+  readonly body: string;
+  /** What stood in the place of `:id`, as it came. */
+  readonly id?: string;
+  /** Aborts when the client has gone. */
+  readonly signal?: AbortSignal;
+}
+
+export interface WebResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+export interface Route {
+  readonly method: "GET" | "POST";
+  /** Matched whole; a part `:id` stands for any one part. The first route that matches answers. */
+  readonly path: string;
+  /** Default: what a form needs. */
+  readonly maxBodyBytes?: number;
+  /** The answer to a larger body. Default: a plain 413. */
+  readonly tooLarge?: WebResponse;
+  /** Asked before the body is read, so that a stranger's body takes no memory. */
+  readonly refuses?: (headers: WebRequest["headers"]) => WebResponse | null;
+  /** Throws for faults only; then the answer is 500 and says nothing. */
+  readonly answer: (request: WebRequest) => WebResponse | Promise<WebResponse>;
+}
+
+/** More than any form of ours holds. */
+const formBytes = 16_384;
+
+/** Answers what one of the routes answers, and is true; false leaves the request untouched for somebody else. */
+export type Answering = (request: IncomingMessage, response: ServerResponse) => boolean;
+
+export function answering(routes: readonly Route[], log: Log): Answering {
+  const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formBytes) }));
+  return (request, response) => {
+    const [path = "", query = ""] = splitOnce(request.url ?? "");
+    const route = served.find((one) => one.method === request.method && matched(one, path) !== null);
+    if (route === undefined) return false;
+    const gone = new AbortController();
+    response.once("close", () => gone.abort());
+    const sent = route.bodyOf(request);
+    answerOne(
+      route,
+      { request, sent },
+      { query: new URLSearchParams(query), signal: gone.signal, ...matched(route, path) },
+    )
+      .finally(sent.release)
+      .catch((error: unknown): WebResponse => {
+        log.error("page failed", { path, error: error instanceof Error ? error : undefined });
+        return plain(500, "internal error: see the bot's log\n");
+      })
+      .then(({ status, headers, body }) => {
+        response.writeHead(status, headers);
+        response.end(body);
+      })
+      .catch((error: unknown) => {
+        log.warn("response could not be sent", { path, error: error instanceof Error ? error : undefined });
+        response.destroy();
+      });
+    return true;
+  };
+}
+
+export function plain(status: number, body: string): WebResponse {
+  return { status, headers: { "content-type": "text/plain" }, body };
+}
+
+function matched(route: Route, path: string): Pick<WebRequest, "id"> | null {
+  const [before = "", after] = route.path.split(":id");
+  if (after === undefined) return path === before ? {} : null;
+  const id = path.slice(before.length, path.length - after.length);
+  return path === `${before}${id}${after}` && /^[^/]+$/.test(id) ? { id } : null;
+}
+
+async function answerOne(
+  route: Route,
+  { request, sent }: { readonly request: IncomingMessage; readonly sent: RequestBody },
+  known: Omit<WebRequest, "headers" | "body">,
+): Promise<WebResponse> {
+  const headers = headersOf(request);
+  const refused = route.refuses?.(headers) ?? null;
+  if (route.method === "GET" || refused !== null) request.resume();
+  if (refused !== null) return refused;
+  const body = route.method === "GET" ? "" : await sent.read();
+  if (body === "busy") return busy;
+  if (body !== "too-large") return route.answer({ ...known, headers, body: body.toString() });
+  return (
+    route.tooLarge ?? plain(413, `request body too large: the limit is ${route.maxBodyBytes ?? formBytes} bytes\n`)
+  );
+}
+
+const busy: WebResponse = {
+  status: 503,
+  headers: { "content-type": "text/plain", "retry-after": "2" },
+  body: "other large requests are being read: try again\n",
+};
+
+function headersOf(request: IncomingMessage): ReadonlyMap<string, string> {
+  const all = Object.entries(request.headersDistinct);
+  return new Map(all.flatMap(([name, values]) => (values?.[0] === undefined ? [] : [[name, values[0]]])));
+}
+
+function splitOnce(url: string): readonly string[] {
+  const at = url.indexOf("?");
+  return at === -1 ? [url] : [url.slice(0, at), url.slice(at + 1)];
+}

@@ -1,0 +1,23 @@
+// Great Expectations prints rows of the table in its result. A log that holds one is shown without it.
+import { withoutColours } from "../text/without-colours.ts";
+
+/** One of these follows every list of rows, so also the mere end of a log has one. In JSON, escaped JSON, or as Python prints it. */
+const ofResult =
+  /["'](?:(?:partial_)?unexpected_(?:list|counts|rows|index_list)|expectation_(?:config|type)|exception_info|evaluated_(?:expectations|validations)|great_expectations_version)\\*["']: ?|^\s+["']result_url["']:/;
+/** A line of a pretty-printed document. */
+const ofDocument = /^\s+(?:["'{}[\]\d-]|true|false|null|NaN|Infinity)|^[{}[\]],?\s*$/;
+
+export const leftOut = "(A validation result is left out: it may hold rows. To see its score: /ops quality)";
+
+export const isOfResult = (line: string): boolean => ofResult.test(withoutColours(line));
+/** Only the other lines of its log tell whether the document is a result. */
+export const isOfDocument = (line: string): boolean => ofDocument.test(withoutColours(line));
+
+export function withoutRows(log: string): string {
+  if (!/unexpected_|expectation|exception_info|result_url/.test(log)) return log;
+  const lines = log.split("\n");
+  const plain = lines.map(withoutColours);
+  if (!plain.some((line) => ofResult.test(line))) return log;
+  const isHidden = plain.map((line) => ofResult.test(line) || ofDocument.test(line));
+  return lines.flatMap((line, at) => (!isHidden[at] ? [line] : isHidden[at - 1] ? [] : [leftOut])).join("\n");
+}

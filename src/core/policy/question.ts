@@ -1,0 +1,122 @@
+// What the policy is asked: who does what, and where.
+import type { CiResult, Commit } from "../records/ci.ts";
+import type { GroupName } from "../ids.ts";
+import type { IncidentFacts } from "../records/incident-powers.ts";
+import type { Assurance, Person } from "../person.ts";
+import type { GateResult } from "../records/quality.ts";
+import type { RiskKind } from "./risk.ts";
+
+/** What is being decided: everything a rule may look at, and nothing else. */
+export interface Question {
+  readonly verb: string;
+  readonly verbKind: "read" | "change" | "own";
+  readonly args: Readonly<Record<string, string>>;
+  readonly who: Asker;
+  /** Who gains access by it; absent where nobody but the asker does. */
+  readonly beneficiary?: Asker;
+  /**
+   * One per object that the plan changes, or one per scope that a read looks at. Each must be let by some rule; what
+   * restricts one restricts the whole. Empty for verbs about the bot itself.
+   */
+  readonly places: readonly Place[];
+  readonly risks: readonly RiskKind[];
+  /** Those of `risks` that were not there before. Absent: all of them. */
+  readonly newRisks?: readonly RiskKind[];
+  /** Those of `risks` that are known from the catalogue of kinds alone: they restrict, and let nothing. Absent: none. */
+  readonly cataloguedRisks?: readonly RiskKind[];
+  readonly dryRun: boolean;
+  readonly now: number;
+  /** As typed by the asker; absent where nobody was asked for one yet. */
+  readonly reason?: string | null;
+  /** Of `breakglass`: the verb of the request that waits; absent where none is named. */
+  readonly waiting?: string;
+  /** Of a runbook or a schedule: each is decided too, and the strictest counts. */
+  readonly steps?: readonly StepQuestion[];
+  /** What the plan does under the names of other verbs, or to objects that were typed. Only what restricts these counts. */
+  readonly implied?: readonly Implied[];
+  /** The verb that was typed, also where the bot chose another for it. Absent: `verb`, asked for a part of another answer. */
+  readonly typed?: string;
+  /** Set by `approvals`: rules that restrict this verb match too. */
+  readonly intent?: string;
+  /** Set by `approvals` on an implied question: the verb that implies it. */
+  readonly impliedBy?: string;
+  /** Absent where nobody has looked: rules about incidents then restrict, and permit nothing. */
+  readonly incidents?: IncidentFacts;
+  readonly commit?: Commit;
+  /** By `ciKey`. A missing result restricts, and permits nothing. */
+  readonly ci?: Readonly<Record<string, CiResult>>;
+  /** By dataset. A missing gate restricts, and permits nothing. */
+  readonly gates?: Readonly<Record<string, GateResult>>;
+}
+
+/** Whoever may `diff` the places of a question may see its plan. */
+export function asDiff(question: Question): Question {
+  return { ...question, verb: "diff", typed: "diff", verbKind: "read", args: {}, risks: [], implied: [] };
+}
+
+export type Implied = Pick<Question, "verb" | "args" | "places">;
+
+export interface StepQuestion
+  extends Pick<
+    Question,
+    "implied" | "typed" | "verb" | "verbKind" | "args" | "places" | "risks" | "newRisks" | "cataloguedRisks"
+  > {
+  /** Its name. */
+  readonly step: string;
+  /** Of a schedule: when it first comes. Freezes are looked at only then. */
+  readonly at?: number;
+}
+
+export interface Asker {
+  readonly userId: string;
+  readonly groups: readonly GroupName[];
+  readonly assurance: Assurance;
+  /** `issuer#sub` of the sign-in; absent or null for who is not linked. */
+  readonly subject?: string | null;
+  /** Names of the schedules they are on shift of; absent where that is not known: what restricts then matches. */
+  readonly onCall?: readonly string[];
+  /** Schedules of which it is not known whether they are on shift of them, beside those of `onCall`. */
+  readonly unknownSchedules?: readonly string[];
+  /** Groups of which it is not known whether they are in: what lets does not match, what restricts does. */
+  readonly unknownGroups?: readonly GroupName[];
+  /** Those of `groups` that are known too weakly for the top tiers. */
+  readonly weakGroups?: readonly GroupName[];
+  /** The client id of the agent that asks for them; absent where they ask themselves. */
+  readonly agent?: string;
+}
+
+export function askerOf(person: Person): Asker {
+  const { account, groups, unknownGroups, weakGroups, assurance, subject, onCall, unknownSchedules } = person;
+  return {
+    userId: account.userId,
+    groups,
+    ...(unknownGroups === undefined ? {} : { unknownGroups }),
+    ...(weakGroups === undefined ? {} : { weakGroups }),
+    assurance,
+    subject: subject === null ? null : `${subject.issuer}#${subject.subject}`,
+    ...(onCall === undefined ? {} : { onCall }),
+    ...(unknownSchedules === undefined ? {} : { unknownSchedules }),
+    ...(person.agent === undefined ? {} : { agent: person.agent.client }),
+  };
+}
+
+export interface Place {
+  readonly cluster: string;
+  readonly environment: string;
+  readonly namespace: string | null;
+  /** An outside system, by its name; absent for what is in a cluster itself. */
+  readonly system?: string;
+  /** The outside system that has kept what is looked at. It takes no rule to let people, but one that denies it holds. */
+  readonly keptIn?: string;
+  /** As kubectl prints it in `-o name`: `deployment.apps`, `configmap`. */
+  readonly kind: string;
+  /** "" for a scope that a read looks at; what a scope leaves open ("" or null) may hold anything. */
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** false: nobody has read the object, so it may have any labels. Absent: they are known, but for a scope's. */
+  readonly labelsKnown?: false;
+  /** What a plan does to it; absent for reads. */
+  readonly operation?: "create" | "update" | "delete";
+  /** How many pods the object asks for, before and after; absent for what has no such number. */
+  readonly replicas?: { readonly before: number; readonly after: number };
+}

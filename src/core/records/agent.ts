@@ -1,0 +1,99 @@
+// Agents: programs that read and propose with a person's token. The person is the requester, and the agent never votes.
+import type { AgentOAuth } from "../config/agent-oauth.ts";
+import type { GroupName } from "../ids.ts";
+import { type Refusal, refuse } from "../refusal.ts";
+
+export interface Agent {
+  /** The OAuth client that the provider gave the token to. Rules and limits go by it. */
+  readonly client: string;
+  /** For showing only: "Claude Code". */
+  readonly title: string;
+}
+
+/** The built-in rule that asks for an approval where the policy's rules ask for none. No rule's name can have a colon. */
+export const agentsRule = "built-in:agents";
+
+export const agentScopes = ["read", "propose"] as const;
+export type AgentScope = (typeof agentScopes)[number];
+
+/** The verbs that agents read with. Each is a tool of the same name. */
+export const agentReads = [
+  ...["status", "get", "describe", "logs", "events", "history", "changes", "diff", "metrics", "alerts", "diagnose"],
+] as const;
+
+export interface AgentsConfig {
+  /** One of them approves what the rules would let the person do alone. */
+  readonly approvers: readonly GroupName[];
+  readonly clients: readonly { readonly id: string; readonly title: string }[];
+  readonly limits: {
+    readonly callsPerMinute: number;
+    readonly callsPerMinuteOfAgent: number;
+    readonly openProposals: number;
+    readonly proposalsPerHour: number;
+  };
+  readonly oauth: AgentOAuth;
+}
+
+/** What well-known clients call themselves in MCP, in lower case. */
+const knownNames: ReadonlyMap<string, string> = new Map([
+  ["claude-code", "Claude Code"],
+  ["claude code", "Claude Code"],
+  ["claude-ai", "Claude"],
+  ["visual studio code", "VS Code"],
+  ["cursor-vscode", "Cursor"],
+  ["cursor", "Cursor"],
+]);
+
+/** A name that a client gave itself is a stranger's text: unless it is a known one, it is short and stands in quotes. */
+export function agentOf({ clients }: Pick<AgentsConfig, "clients">, client: string, ownName: string | null): Agent {
+  const known = clients.find(({ id }) => id === client)?.title ?? knownNames.get(ownName?.trim().toLowerCase() ?? "");
+  const name = (ownName ?? client).replace(/[^A-Za-z0-9_-]+/g, "-").slice(0, 32);
+  return { client, title: known ?? `“${name}”` };
+}
+
+/** Of a request that an agent proposed. */
+export interface Proposed {
+  /** How often it proposed this same change. */
+  readonly count: number;
+  /** The store finds the request by each of their names. */
+  readonly keys: readonly ProposalKey[];
+  /** A person cancelled it, which stands like a denial. */
+  readonly isTurnedDown?: true;
+}
+
+/** Digests of an idempotency key and of its command. Not of its manifest, whose secret values could be guessed from one. */
+export interface ProposalKey {
+  readonly name: string;
+  readonly said: string;
+}
+
+export interface Proposing {
+  readonly key: ProposalKey | null;
+  readonly manifest: string | null;
+}
+
+/** The name by which the store finds what the agents of one person proposed. */
+export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
+
+/** After a person's name: "'s agent (Claude Code)"; "" where they acted themselves. */
+export function agentWords({ agent }: { readonly agent?: Agent }): string {
+  return agent === undefined ? "" : `'s agent (${agent.title})`;
+}
+
+interface Asker {
+  readonly name: string;
+  readonly agent?: Agent;
+}
+
+/** "ana", or "ana's agent (Claude Code)". */
+export const askerName = (asker: Asker): string => asker.name + agentWords(asker);
+
+/** A reason that is written into a cluster or an outside system, where no card says whose words it is. */
+export function reasonOf(asker: Asker, reason: string | null | undefined): string | null {
+  if (reason === null || reason === undefined) return null;
+  return asker.agent === undefined ? reason : `${askerName(asker)} wrote: ${reason}`;
+}
+
+export function agentsOff(): Refusal {
+  return refuse("agents-off", "This bot lets no agents in.", "Its admin can add “agents” to the configuration.");
+}

@@ -1,0 +1,83 @@
+// An access review: a campaign in which reviewers keep or revoke each grant and standing binding.
+
+import type { GroupName, HumanId, RequestId } from "../ids.ts";
+import type { Locator } from "../kube/kube.ts";
+import type { PersonRef } from "../person.ts";
+
+export type KeepOrRevoke = "keep" | "revoke";
+
+export const campaignItemsMost = 500;
+
+/** What was approved. */
+export type CampaignTerms = {
+  /** `ar-4a7c21` */
+  readonly id: string;
+  readonly cluster?: string;
+  readonly namespace?: string;
+  readonly reviewers: GroupName;
+  readonly until: number;
+  readonly unanswered: KeepOrRevoke;
+};
+
+export type ReviewedAccess =
+  /** `humans`: its holder and its requester. */
+  | { readonly kind: "grant"; readonly id: RequestId; readonly humans: readonly HumanId[] }
+  /** `content`: a digest of its uid, role and subjects. */
+  | {
+      readonly kind: "binding";
+      readonly object: Locator;
+      readonly content: string;
+      readonly users: readonly string[];
+      readonly groups: readonly string[];
+    };
+
+export interface CampaignItem {
+  /** `ar-4a7c21-3` */
+  readonly id: string;
+  /** Who holds what, in words. */
+  readonly what: string;
+  readonly access: ReviewedAccess;
+  readonly state: "unanswered" | "kept" | "revocation not confirmed" | "revoked" | "not revoked";
+  /** `by` is null where the deadline decided. */
+  readonly answer?: {
+    readonly choice: KeepOrRevoke;
+    readonly by: PersonRef | null;
+    readonly at: number;
+    readonly reason: string;
+    readonly isPressed: boolean;
+  };
+  /** The request that deletes the binding. */
+  readonly request?: RequestId;
+  readonly says?: string;
+}
+
+export interface Campaign extends CampaignTerms {
+  /** The one that started it. */
+  readonly request: RequestId;
+  readonly by: PersonRef;
+  readonly channelId: string;
+  readonly from: number;
+  /** Nobody can answer while it is `closing`: it only waits for revocations. */
+  readonly state: "gathering" | "open" | "closing" | "over";
+  /** Empty once it is over: the audit log keeps them. */
+  readonly items: readonly CampaignItem[];
+  readonly gaps: readonly string[];
+  readonly remindedAt: number;
+  /** When the deadline was applied. */
+  readonly closedAt?: number;
+}
+
+/** After a revocation has failed, somebody can try again or keep it. */
+export const needsAnswer = ({ state }: CampaignItem): boolean => state === "unanswered" || state === "not revoked";
+
+export const isRevoking = ({ state }: CampaignItem): boolean => state === "revocation not confirmed";
+
+export function campaignPlace({ cluster, namespace }: CampaignTerms): string {
+  return `${namespace === undefined ? "" : `${namespace} on `}${cluster ?? "all clusters"}`;
+}
+
+export function withoutAnswer({ unanswered }: CampaignTerms): string {
+  return unanswered === "keep"
+    ? "Access without an answer stays, and is recorded as unanswered."
+    : "Access without an answer is revoked, if the requester may revoke it. The account of schedules deletes bindings, with the usual approvals.";
+}

@@ -1,0 +1,53 @@
+// A canary: a timed change of a route's weights. It moves on step by step, and stays only if every step passes its check.
+import { durationText } from "../verbs/params.ts";
+
+/** For each rule that splits traffic: backend → weight. */
+export type Split = readonly Readonly<Record<string, number>>[];
+
+/** Part of the plan's digest. */
+export type PlannedCanary = {
+  /** The id of the backend that gains traffic. */
+  readonly to: string;
+  /** The workload behind it, in the route's namespace. Only its requests count. */
+  readonly workload: { readonly kind: string; readonly name: string; readonly uid: string };
+  /** The key of the Prometheus that is asked. */
+  readonly server: string;
+  /** Percentages, rising. */
+  readonly steps: readonly number[];
+  readonly everyMs: number;
+  readonly maxErrorPercent: number;
+  readonly minRequests: number;
+};
+
+export interface CanaryCourse {
+  /** An index of `steps`. */
+  readonly step: number;
+  readonly writtenAt: number;
+  /** Requests count from here. It moves on while a gateway has not accepted the weights. */
+  readonly countsFrom: number;
+  /** The next step is in the audit log, and may have been sent. */
+  readonly next: Split | null;
+  readonly readings: readonly CanaryReading[];
+  readonly says: string;
+}
+
+export interface CanaryReading {
+  readonly at: number;
+  readonly percent: number;
+  /** From 0 to 1; null without data. */
+  readonly errors: number | null;
+}
+
+/** How long a step waits for missing data after its time. That covers two scrapes at Prometheus's default interval. */
+export const patienceMs = 120_000;
+
+export const stepsText = ({ steps, everyMs }: PlannedCanary): string =>
+  `${steps.map((step) => `${step}%`).join(" → ")}, ${durationText(everyMs)} each`;
+
+export function canaryTerms(canary: PlannedCanary): readonly string[] {
+  const { workload, maxErrorPercent, minRequests } = canary;
+  return [
+    `Steps: ${stepsText(canary)}.`,
+    `Check: in each step ${workload.name} answers at least ${minRequests} requests, with at most ${maxErrorPercent}% errors (5xx).`,
+  ];
+}

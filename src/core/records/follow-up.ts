@@ -1,0 +1,38 @@
+// A follow-up: work that is left over from an incident.
+
+import type { Incident } from "./incident.ts";
+import type { PersonRef } from "../person.ts";
+
+export interface FollowUp {
+  /** Counts from 1 within its incident. Its timeline entry has the key `follow-up:NUMBER`. */
+  readonly number: number;
+  readonly text: string;
+  readonly owner: PersonRef;
+  readonly dueAt: number;
+  readonly doneAt: number | null;
+  readonly ticket: { readonly id: string; readonly url: string } | null;
+  readonly remindedAt?: number | null;
+  /** Absent: no ticket is wanted. */
+  readonly filing?: Filing;
+}
+
+/** How the work on a follow-up's ticket stands. */
+export interface Filing {
+  /** Counts how often people asked for the ticket. The job of an earlier round ends. */
+  readonly round: number;
+  /** Stored before the call. null: no call can have created a ticket. */
+  readonly sent: { readonly at: number; readonly to: string } | null;
+  readonly trouble: { readonly since: number; readonly says: string } | null;
+}
+
+/** `inc-12.3` */
+export interface FollowUpId {
+  /** Absent: the channel's. */
+  readonly incident: string | undefined;
+  readonly number: number;
+}
+
+export interface PlacedFollowUp {
+  readonly incident: Incident;
+  readonly followUp: FollowUp;
+}

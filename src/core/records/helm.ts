@@ -1,0 +1,76 @@
+// A change of a Helm release: one run of the `helm` program, with all that it may touch.
+import type { JsonObject } from "../json/json.ts";
+import type { Locator } from "../kube/kube.ts";
+import type { PreviewedChange } from "./plan.ts";
+import type { Place } from "../policy/policy.ts";
+
+export interface ReleaseName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** The values that an upgrade changes. They hold no credentials. */
+export interface SetValues {
+  /** An integer beyond 2^53 is the text of its digits. */
+  readonly set: JsonObject;
+  /** The dotted paths in `set` that are integers. */
+  readonly integers: readonly string[];
+}
+
+/**
+ * Which whole numbers among the stored values are integers to Helm; the others are floats. A release stores JSON, which does not say.
+ * `most`: all but those that the manifest prints as floats. `large`: of these, the ones from a million up.
+ */
+export type StoredIntegers = "most" | "large" | "all" | "none";
+
+export interface NumberTypes extends Pick<SetValues, "integers"> {
+  readonly stored: StoredIntegers;
+}
+
+export interface ReleaseChange extends ReleaseName {
+  readonly kind: "release";
+  readonly cluster: string;
+  readonly action: "rollback" | "upgrade" | "test";
+  /** The newest revision and the uid of its Secret. Nothing runs once there is another. */
+  readonly from: { readonly revision: number; readonly uid: string };
+  /** The revision whose chart and values are used. */
+  readonly base: number;
+  /** The values that an upgrade changes. They hold no credentials. */
+  readonly set: JsonObject;
+  /** Of an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
+  readonly numberTypes?: NumberTypes;
+  /** A keyed hash of the manifests, hooks and values that Helm must store. */
+  readonly fingerprint: string;
+  /** The objects that differ. Helm makes the calls, so `call` has no body. */
+  readonly objects: readonly PreviewedChange[];
+  readonly hooks: readonly (PreviewedChange & { readonly events: readonly string[] })[];
+  /** Helm applies these again, too. */
+  readonly unchanged: readonly Locator[];
+  /** The places of all these objects, found before anything in them was redacted. */
+  readonly places: readonly Place[];
+  /** The other verbs that would make the same changes. The policy is asked about each. */
+  readonly sameAs: readonly SameAs[];
+}
+
+export interface SameAs {
+  readonly verb: string;
+  readonly args: Readonly<Record<string, string>>;
+  readonly places: readonly Place[];
+}
+
+export function releaseIn(changes: readonly { readonly kind: string }[]): ReleaseChange | undefined {
+  return changes.find((change): change is ReleaseChange => change.kind === "release");
+}
+
+/** The revision that records the run: a test makes no new one. */
+export const revisionAfter = ({ action, from }: ReleaseChange): number => from.revision + (action === "test" ? 0 : 1);
+
+export const releaseSecretName = (name: string, revision: number): string => `sh.helm.release.v1.${name}.v${revision}`;
+
+/** The release as it is typed after a verb. */
+export function releaseWords({ name, namespace, cluster }: ReleaseName & { readonly cluster: string }): string {
+  return `${name} -n ${namespace} --cluster ${cluster}`;
+}
+
+/** Source: helm pkg/release/common/status.go. */
+export const isPending = (status: string): boolean => status.startsWith("pending-") || status === "uninstalling";

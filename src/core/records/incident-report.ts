@@ -1,0 +1,36 @@
+// The report of an incident: its versions, and what the incident remembers of them.
+import type { PersonRef } from "../person.ts";
+import type { Picture } from "../messages/picture.ts";
+
+export const versionsMost = 100;
+/** Of a file that somebody hands in. */
+export const reportCharactersMost = 500_000;
+
+export interface Plot {
+  readonly picture: Picture;
+  /** The audit record of the evidence that showed it, or the query that was run for the report. */
+  readonly source: { readonly record: number } | { readonly metric: string };
+}
+
+export interface ReportVersion {
+  readonly incident: string;
+  /** Counts from 1. */
+  readonly version: number;
+  readonly at: number;
+  readonly source: "draft" | "canvas" | "file";
+  /** null for the bot's own draft, and for the canvas: Slack does not say who edited it. */
+  readonly by: PersonRef | null;
+}
+
+export interface Report extends ReportVersion {
+  readonly markdown: string;
+  readonly plots: readonly Plot[];
+}
+
+export interface ReportState {
+  readonly newest?: { readonly version: number; readonly at: number };
+  /** What the canvas held when the bot last read it. */
+  readonly canvas?: { readonly channelId: string; readonly version: number; readonly digest: string };
+  /** Since when archiving waits for the report, and the outbox key of its message. */
+  readonly closing?: { readonly endedAt: number; readonly since: number; readonly key: string };
+}

@@ -1,0 +1,197 @@
+// An incident: what is stored of it, its timeline, and its settings.
+
+import type { FiredAlert } from "./alert.ts";
+import type { ClusterSettings } from "../config/cluster-settings.ts";
+import type { Drill, DrillsConfig } from "./drill.ts";
+import type { FollowUp } from "./follow-up.ts";
+import type { RequestId } from "../ids.ts";
+import type { ReportState } from "./incident-report.ts";
+import type { PersonRef } from "../person.ts";
+import type { Picture } from "../messages/picture.ts";
+import type { TrackerConfig } from "../ports/tracker.ts";
+
+/** The worst first. */
+export const severities = ["P0", "P1", "P2", "P3"] as const;
+export type Severity = (typeof severities)[number];
+
+export const incidentRoles = ["lead", "communications", "scribe"] as const;
+export type IncidentRole = (typeof incidentRoles)[number];
+
+export type IncidentState = "open" | "mitigated" | "resolved" | "merged";
+export const ongoingStates: readonly IncidentState[] = ["open", "mitigated"];
+
+/** Characters of a note or an update. */
+export const noteMost = 2_500;
+
+export const incidentIdPattern = /^#?inc-[1-9]\d{0,8}$/i;
+
+/** Names only, since the cluster may be down and the workload may be created again. */
+export interface Service {
+  readonly cluster: string;
+  readonly namespace: string | null;
+  readonly name: string | null;
+}
+
+export type SeveritySource =
+  /** The default, or what the label of an alert suggests. */
+  | { readonly kind: "proposed" }
+  | { readonly kind: "person"; readonly person: PersonRef }
+  /** Listed in `incidents.alerts.trusted`, and sent to the webhook. Once it has stopped firing it gives no powers. */
+  | { readonly kind: "alert"; readonly name: string; readonly hasStopped?: true };
+
+export interface Room {
+  readonly wantedAt: number;
+  /** The first name to try. */
+  readonly name: string;
+  /** null until Slack has created it. */
+  readonly channelId: string | null;
+  /** Slack refuses to create it: the incident's messages go here. */
+  readonly fallback: string | null;
+  readonly topic: string;
+  /** Whom Slack was asked to invite. */
+  readonly invited: readonly string[];
+  /** Set before Slack is asked to archive it. */
+  readonly isArchived: boolean;
+}
+
+export interface ChecklistItem {
+  readonly title: string;
+  readonly command?: string;
+  /** A person's name. */
+  readonly tickedBy?: string;
+}
+
+export interface Incident {
+  /** `inc-12` */
+  readonly id: string;
+  readonly revision: number;
+  readonly title: string;
+  readonly state: IncidentState;
+  readonly service: Service | null;
+  readonly severity: Severity;
+  readonly severityBy: SeveritySource;
+  /** How many alerts with the name in `severityBy` still fire about its own service. */
+  readonly settingAlerts?: number;
+  readonly isPrivate: boolean;
+  readonly isDrill: boolean;
+  readonly drill?: Drill;
+  /** A person, or the account of the webhook. */
+  readonly declaredBy: PersonRef;
+  /** With whose rights its evidence is read: who last declared it, reopened it or named its service. */
+  readonly readAs: string;
+  /** Where one line about it is kept up to date; null for one that was private from the start. */
+  readonly announcedIn: string | null;
+  /** When the trouble began, as far as an alert or the diagnosis tells. */
+  readonly startedAt: number;
+  readonly declaredAt: number;
+  /** When it was declared or last reopened. */
+  readonly openedAt: number;
+  /** When it first had a lead. */
+  readonly acknowledgedAt: number | null;
+  readonly mitigatedAt: number | null;
+  /** When it was resolved or merged. */
+  readonly endedAt: number | null;
+  readonly roles: Readonly<Partial<Record<IncidentRole, PersonRef>>>;
+  /** Who is in its channel or is to be invited. For showing and inviting: Slack says who may read a private one. */
+  readonly people: readonly string[];
+  readonly room: Room;
+  /** Oldest first. */
+  readonly formerChannels: readonly string[];
+  /** The worst alert about it. */
+  readonly alert: FiredAlert | null;
+  /** Of those that the webhook brought. */
+  readonly alerts: { readonly all: number; readonly firing: number };
+  /** Groups whose last delivery was truncated. While there is one, more alerts may fire than are counted. */
+  readonly truncatedGroups?: readonly string[];
+  readonly impact: string | null;
+  readonly cause: string | null;
+  /** The newest request of its channel. */
+  readonly latest: { readonly request: RequestId; readonly says: string; readonly reviewAt: string | null } | null;
+  readonly checklist: { readonly name: string; readonly items: readonly ChecklistItem[] } | null;
+  /** How many steps of the escalation are taken, and when the last was. */
+  readonly escalation: { readonly steps: number; readonly at: number };
+  readonly update: { readonly at: number; readonly text: string } | null;
+  /** When something last happened that stakeholders care about. */
+  readonly changedAt: number;
+  readonly remindedAt: number | null;
+  /** The requests whose grants and silences end with it. */
+  readonly bound?: readonly RequestId[];
+  readonly report?: ReportState;
+  readonly linked: readonly string[];
+  /** Those that were merged into it. */
+  readonly merged: readonly string[];
+  readonly mergedInto: string | null;
+  readonly followUps?: readonly FollowUp[];
+}
+
+export type TimelineKind =
+  | "declared"
+  | "state"
+  | "severity"
+  | "role"
+  | "escalation"
+  | "setting"
+  | "alert"
+  | "evidence"
+  | "query"
+  | "request"
+  | "join"
+  | "follow-up"
+  | "note"
+  | "update";
+
+export interface TimelineEntry {
+  readonly incident: string;
+  /** Unique within the incident. */
+  readonly key: string;
+  /** Of its audit record. */
+  readonly seq: number;
+  readonly at: number;
+  readonly kind: TimelineKind;
+  /** Plain text. A whole sentence; of a note or an update, the words of `by`. */
+  readonly text: string;
+  readonly by: PersonRef | null;
+  readonly message?: { readonly channelId: string; readonly ts: string };
+  readonly request?: RequestId;
+  /** When its message was last edited or deleted. */
+  readonly editedAt?: number;
+  /** Its text is gone with the message. */
+  readonly isDeleted?: true;
+  readonly pictures?: readonly Picture[];
+}
+
+export interface IncidentsConfig {
+  readonly channel?: string;
+  readonly updatesChannel?: string;
+  readonly escalation: readonly { readonly schedules: readonly string[]; readonly namespaces?: readonly string[] }[];
+  readonly severities: Readonly<
+    Record<Severity, { readonly respondWithin: number | "next-business-day"; readonly updateEveryMs: number }>
+  >;
+  readonly businessDays: { readonly days: readonly number[]; readonly fromMinute: number };
+  readonly timeZone: string;
+  readonly archiveAfterMs: number;
+  readonly tracker?: TrackerConfig;
+  readonly drills: DrillsConfig;
+  readonly checklists: readonly {
+    readonly name: string;
+    readonly words?: readonly string[];
+    readonly items: readonly ChecklistItem[];
+  }[];
+  readonly alerts?: ClusterSettings & {
+    readonly account: string;
+    readonly tokenEnv: string;
+    /** Alert name → the severity that it sets. */
+    readonly trusted: Readonly<Record<string, Severity>>;
+  };
+  /** Value of the label `severity` → the severity that it proposes. */
+  readonly severityLabels: Readonly<Record<string, Severity>>;
+}
+
+export const isOngoing = ({ state }: Pick<Incident, "state">): boolean => ongoingStates.includes(state);
+
+export const isWorse = (one: Severity, than: Severity): boolean => severities.indexOf(one) < severities.indexOf(than);
+
+/** As a target is typed. */
+export function serviceText({ cluster, namespace, name }: Service): string {
+  return `${cluster}:${namespace === null ? "" : `${namespace}/`}${name ?? ""}`;
+}

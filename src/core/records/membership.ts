@@ -1,0 +1,79 @@
+// A membership in another system: one of the effects there, which files and digests name in words of its own.
+import type { HeldMembership } from "./access.ts";
+import { at, textAt } from "../json/json.ts";
+import type { Change, EffectChange, Goal, Plan } from "./plan.ts";
+
+export const membershipEffect = "membership";
+
+/** Whether they are a member now, and are to be. */
+export interface Becoming {
+  readonly before: boolean;
+  readonly after: boolean;
+}
+
+export function membershipChange({ target, role, member }: HeldMembership, { before, after }: Becoming): EffectChange {
+  const { id, name } = member;
+  return {
+    ...{ kind: "effect", system: target, effect: membershipEffect, on: role },
+    ...{ input: { member: { id, name }, isMember: after }, before },
+  };
+}
+
+/** null where the change is of something else. */
+export function membershipIn(change: Change): (HeldMembership & Becoming) | null {
+  if (change.kind !== "effect" || change.effect !== membershipEffect) return null;
+  const { system: target, on: role, input } = change;
+  const member = { id: textAt(input, "member", "id"), name: textAt(input, "member", "name") };
+  return { target, role, member, before: change.before === true, after: at(input, "isMember") === true };
+}
+
+/** As it stands in files, records for machines, and digests. */
+export interface NamedMembership extends HeldMembership, Becoming {
+  readonly kind: "membership";
+}
+
+interface MembershipGoal extends HeldMembership {
+  readonly kind: "membership";
+  readonly isMember: boolean;
+}
+
+export interface StoredPlan extends Omit<Plan, "changes" | "goals"> {
+  readonly changes: readonly (Plan["changes"][number] | NamedMembership)[];
+  readonly goals: readonly (Goal | MembershipGoal)[];
+}
+
+export function namedMembership(change: Change): NamedMembership | null {
+  const found = membershipIn(change);
+  return found === null ? null : { kind: "membership", ...found };
+}
+
+export function namedGoal(goal: Goal, changes: readonly Change[]): MembershipGoal | null {
+  const change = goal.kind === "effect" ? changes[goal.change] : undefined;
+  const found = change === undefined ? null : membershipIn(change);
+  if (found === null) return null;
+  const { target, role, member, after } = found;
+  return { kind: "membership", target, role, member, isMember: after };
+}
+
+export function asStored(plan: Plan): StoredPlan {
+  const goals = plan.goals.map((goal) => namedGoal(goal, plan.changes) ?? goal);
+  return { ...plan, changes: plan.changes.map((change) => namedMembership(change) ?? change), goals };
+}
+
+export function asRead(plan: StoredPlan): Plan {
+  const changes = plan.changes.map((change) =>
+    change.kind === "membership" ? membershipChange(change, change) : change,
+  );
+  const placeOf = (goal: MembershipGoal): number =>
+    plan.changes.findIndex(
+      (change) =>
+        change.kind === "membership" &&
+        change.target === goal.target &&
+        change.role === goal.role &&
+        change.member.id === goal.member.id,
+    );
+  const goals = plan.goals.map(
+    (goal): Goal => (goal.kind === "membership" ? { kind: "effect", change: placeOf(goal) } : goal),
+  );
+  return { ...plan, changes, goals };
+}

@@ -1,0 +1,265 @@
+// A plan: what exactly would be done, as data; the digest of it is what people approve.
+
+import type { PlannedAccess } from "./access.ts";
+import type { Deployed } from "../kube/app.ts";
+import type { Commit, TriggeredBy } from "./ci.ts";
+import type { Digest } from "../json/digest.ts";
+import type { PlannedDrill } from "./drill.ts";
+import type { HaltSetting } from "./halt.ts";
+import type { ReleaseChange } from "./helm.ts";
+import type { Json, JsonObject } from "../json/json.ts";
+import type { Call, KubeObject, ObjectRef } from "../kube/kube.ts";
+import type { StepQuestion } from "../policy/policy.ts";
+import type { Access, ClusterNames } from "../ports/clusters.ts";
+import type { ProcedureChange } from "./procedure.ts";
+import type { RiskFact } from "../policy/risk.ts";
+import type { PlannedEnd } from "./timed.ts";
+
+/** One change of one Kubernetes object. */
+export interface ObjectChange {
+  readonly kind: "object";
+  readonly object: ObjectRef;
+  readonly operation: "create" | "update" | "delete";
+  readonly call: Call;
+  /** Of the object itself, where what is changed is a part of it that shows none: its scale. Absent: they stand in `before`. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Fields of the status that `before` and `after` keep. The change is approved only for the values that they had. */
+  readonly statusFields?: readonly string[];
+  /** Of a GitOps app: the policy and freezes are asked about these too. */
+  readonly deploys?: readonly Deployed[];
+  /** What the call sets going without writing it. The change is approved only while that stays as it is. */
+  readonly bound?: Bound;
+  /** The live object, without status, managedFields and version fields; null before a creation. */
+  readonly before: KubeObject | null;
+}
+
+export interface Bound {
+  /** Paths in `before`, such as `spec.source`. */
+  readonly fields: readonly string[];
+  /** About other objects, as people read it. It must hold no secret. */
+  readonly facts?: Readonly<Record<string, string>>;
+}
+
+/** A change of the bot's own settings, for verbs such as halt. */
+export interface SettingChange {
+  readonly kind: "setting";
+  readonly setting: PlannedSetting;
+  /** For a setting that is a list: the entry of this name alone is added or taken away, and compared before it is. */
+  readonly item?: string;
+  readonly before: Json;
+  readonly after: Json;
+}
+
+/** Settings that people change by a request. */
+export type PlannedSetting = HaltSetting | "freezes" | "policy" | "access-review";
+
+/** One change in an outside system: all of it stands on the card and in the digest. */
+export interface EffectChange {
+  readonly kind: "effect";
+  /** The system, as the configuration names it: "alertmanager". */
+  readonly system: string;
+  /** What is made or changed there: "silence". */
+  readonly effect: string;
+  /** On what, in the system's own words: locks, rules and the log name it. */
+  readonly on: string;
+  readonly input: JsonObject;
+  /** As it was when it was looked at. */
+  readonly before: Json;
+  /** What is sent, where `input` tells it without its secret values. It is in the digest, and nobody is shown it. */
+  readonly unshown?: JsonObject;
+  /** Changes of one thing go in turn. Those that name a turn wait only for each other: a stop must not wait for the run's end. */
+  readonly turn?: string;
+  /** What the limits and expressions of rules count, as they do of an object in a cluster. */
+  readonly counts?: {
+    readonly operation: "create" | "update" | "delete";
+    readonly replicas?: { readonly before: number; readonly after: number };
+  };
+  /** Which server it was planned for: no other one ever gets it. Absent of memberships, and before it is planned. */
+  readonly identity?: string;
+  /** A name by which the store finds the request, as it does by the full name of an object. */
+  readonly foundBy?: string;
+}
+
+export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | ProcedureChange;
+
+/** An object change whose server-side dry run was made. */
+export interface PreviewedChange extends ObjectChange {
+  /** The dry run's result, without status, managedFields and version fields; null after a deletion. */
+  readonly after: KubeObject | null;
+  /** Of a workload whose pod template changes, where it is known: ready pods that run the new one already, and those that do not. */
+  readonly pods?: { readonly staying: number; readonly replaced: number };
+  /** Both as people may see them, where values of Secrets stand in them elsewhere than in a Secret's own fields. */
+  readonly shown?: Shown;
+}
+
+export interface Shown {
+  readonly before: KubeObject | null;
+  readonly after: KubeObject | null;
+}
+
+/** What is shown of a change, in place of its own `before` and `after`. */
+export function shownOf(change: PreviewedChange): Shown {
+  return change.shown ?? change;
+}
+
+export type PlannedChange = PreviewedChange | SettingChange | EffectChange | ReleaseChange | ProcedureChange;
+
+type OfKind<C extends Change | PlannedChange, K extends C["kind"]> = Extract<C, { readonly kind: K }>;
+
+/** Of the clusters' objects, and of nothing else. */
+export function objectChanges<C extends Change | PlannedChange>(changes: readonly C[]): readonly OfKind<C, "object">[] {
+  return changes.filter((change): change is OfKind<C, "object"> => change.kind === "object");
+}
+
+/** Also those that Helm changes, for which the bot has no call of its own. */
+export function changedObjects(changes: readonly PlannedChange[]): readonly ObjectRef[] {
+  return changes
+    .flatMap((change) => (change.kind === "release" ? change.objects : objectChanges([change])))
+    .map(({ object }) => object);
+}
+
+export function settingChanges(changes: readonly Change[]): readonly SettingChange[] {
+  return changes.filter((change) => change.kind === "setting");
+}
+
+export function effectChanges(changes: readonly Change[]): readonly EffectChange[] {
+  return changes.filter((change) => change.kind === "effect");
+}
+
+export function procedureIn({ changes }: { readonly changes: readonly Change[] }): ProcedureChange | undefined {
+  return changes.find((change) => change.kind === "procedure");
+}
+
+/** Each change of an object made anew, all others as they are. */
+export function withObjects(
+  changes: readonly PlannedChange[],
+  anew: (change: PreviewedChange, index: number) => PreviewedChange,
+): readonly PlannedChange[] {
+  return changes.map((change, index) => (change.kind === "object" ? anew(change, index) : change));
+}
+
+/** Whether nothing but the bot's own settings changes. */
+export function changesOnlySettings({ changes }: { readonly changes: readonly Change[] }): boolean {
+  return settingChanges(changes).length === changes.length;
+}
+
+/** How the result is read back before "done" is said. */
+export type Goal =
+  /** kubectl rollout status: the object's rollout reached its end. */
+  | { readonly kind: "rollout"; readonly object: ObjectRef }
+  /** `spec.replicas` and ready replicas are the number. */
+  | { readonly kind: "replicas"; readonly object: ObjectRef; readonly replicas: number }
+  /** The Job, the backup or the restore has succeeded. With `validates`, a dataset's name, the Job's result has passed too. */
+  | { readonly kind: "complete"; readonly object: ObjectRef; readonly validates?: string }
+  /** The object's controller has done what was asked. `judge` names who reads its status: src/kubernetes/judges/. */
+  | { readonly kind: "status"; readonly object: ObjectRef; readonly judge: string; readonly expected: JsonObject }
+  /** The Service's ready endpoints are pods with these labels, and there is at least one. */
+  | { readonly kind: "endpoints"; readonly object: ObjectRef; readonly selector: JsonObject }
+  /** Every step of the canary on this route has passed. */
+  | { readonly kind: "canary"; readonly object: ObjectRef }
+  /** The object of that uid is gone. */
+  | { readonly kind: "gone"; readonly object: ObjectRef }
+  /** None of the pods that the plan evicts is left on the node, nor any that was being deleted. */
+  | { readonly kind: "drained"; readonly object: ObjectRef }
+  /** The object exists and still holds what was written. */
+  | { readonly kind: "present"; readonly object: ObjectRef }
+  /** The object is there and the cluster's authorizer says that the subject may. */
+  | { readonly kind: "access"; readonly object: ObjectRef; readonly subject: ClusterNames; readonly access: Access }
+  /** The outside system says that the change at this place of the plan is as it was approved. */
+  | { readonly kind: "effect"; readonly change: number }
+  /** The run has ended well, or the schedule is stored. */
+  | { readonly kind: "procedure" }
+  /** The setting has the value; with `item`, whether the list has an entry of that name. */
+  | { readonly kind: "setting"; readonly setting: PlannedSetting; readonly item?: string; readonly value: Json };
+
+/** What a cluster follows by watching one object. */
+export type FollowedGoal = Exclude<
+  Goal,
+  { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" }
+>;
+
+/** A command, parsed: what is stored and run again. */
+export interface Invocation {
+  readonly verb: string;
+  /** Parameter → what was typed, or for targets the full name that it was resolved to. */
+  readonly args: Readonly<Record<string, string>>;
+}
+
+export type Undo =
+  | { readonly kind: "command"; readonly invocation: Invocation; readonly says: string }
+  | { readonly kind: "none"; readonly because: string };
+
+/** What an action's `decide` gives: everything but what needs the server's dry run. */
+export interface Draft {
+  /** One sentence in the imperative: "Roll back checkout in shop from revision 42 to 41". */
+  readonly title: string;
+  readonly changes: readonly Change[];
+  readonly goals: readonly Goal[];
+  readonly undo: Undo;
+  /** Risk facts that only the verb can know (an HPA will override, a GitOps owner will revert, …). */
+  readonly risks: readonly RiskFact[];
+  /** Facts about other objects that the server cannot guard: recorded, with their age. */
+  readonly observations: readonly Observation[];
+  /** What this does not do, for the card: "ConfigMaps and Secrets are not rolled back". */
+  readonly notes: readonly string[];
+  /** Lines that approvers read on the card itself, such as a cost. Like notes, they are outside the digest. */
+  readonly highlights?: readonly string[];
+  /** How long the goals may take before the result is "not confirmed". */
+  readonly verifyWithinMs: number;
+  /** Asked for by itself, as a request of its own, once this one is done: a later stage that could not be dry-run yet. */
+  readonly followUp: Invocation | null;
+  /** A planned start, in ms: approved earlier, it waits until then. Absent: at once. */
+  readonly notBefore?: number;
+  /** Access that somebody gains for a time. The beneficiary never countersigns it. Absent: none. */
+  readonly access?: PlannedAccess;
+  /** The policy is asked about this command in place of the typed one: what an extension needs is what granting needs. */
+  readonly decidedAs?: Invocation;
+  /** A rule must allow this command too. It gives the arguments for the verb's `alsoDecidedAs`, or adds to it. */
+  readonly alsoDecidedAs?: Invocation | readonly Invocation[];
+  /** The bot undoes the change by itself. */
+  readonly end?: PlannedEnd;
+  /** What it runs or deploys: rules can ask for its CI result. */
+  readonly commit?: Commit;
+  /** Of a waiting deployment. These people never approve it. */
+  readonly triggeredBy?: TriggeredBy;
+  /** Of a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
+  readonly replacesFailing?: true;
+  /** The change is the fault of a drill. */
+  readonly drill?: PlannedDrill;
+  /** It was requested in the channel of a drill. */
+  readonly isInDrill?: true;
+}
+
+export interface Observation {
+  readonly what: string;
+  readonly resourceVersion: string;
+}
+
+/** An object that a command names and does not change, such as the CronJob of a new Job. */
+export interface TypedObject {
+  readonly object: ObjectRef;
+  /** null where it could not be read. */
+  readonly labels: Readonly<Record<string, string>> | null;
+  /** `NAME=IMAGE` */
+  readonly images: readonly string[];
+}
+
+/** A draft whose changes were dry-run. */
+export interface Plan extends Omit<Draft, "changes"> {
+  readonly verb: string;
+  /** Version of the verb's meaning; a new one voids old approvals. */
+  readonly schema: number;
+  readonly changes: readonly PlannedChange[];
+  readonly digest: Digest;
+  /** What was typed, where the bot chose another verb for it. Its rules hold too. */
+  readonly typedAs?: StepQuestion;
+  /** Rules about them restrict the plan. They are outside the digest. */
+  readonly typedObjects?: readonly TypedObject[];
+  /** What it was made of may hold secret values: such plans are stored encrypted and erased after their end. */
+  readonly sensitive: boolean;
+}
+
+/** A plan that was made again does not know what was typed. */
+export function asTyped({ typedAs }: Pick<Plan, "typedAs">, again: Plan): Plan {
+  return typedAs === undefined ? again : { ...again, typedAs };
+}

@@ -1,0 +1,114 @@
+// Runs and schedules as they are stored: how far an approved procedure has come.
+import type { RequestId } from "../ids.ts";
+import type { PersonRef } from "../person.ts";
+import type { Invocation } from "./plan.ts";
+import type { Repeat, Step } from "./procedure.ts";
+
+export type RunState = "queued" | "running" | "done" | "failed" | "stopped";
+
+export const activeRunStates: readonly RunState[] = ["queued", "running"];
+
+export const isActive = ({ state }: Pick<Run, "state">): boolean => activeRunStates.includes(state);
+
+export const needsTakeover = (run: Run): boolean => isActive(run) && run.turn.needsTakeover === true;
+
+export interface Run {
+  /** Its request's id; of a schedule with the number of the run: `r-4k7m2qx-12`. */
+  readonly id: string;
+  /** In which it was approved. */
+  readonly request: RequestId;
+  readonly revision: number;
+  readonly title: string;
+  readonly requester: PersonRef;
+  readonly channelId: string;
+  /** Runs that share one of these go one after another. */
+  readonly keys: readonly string[];
+  readonly state: RunState;
+  readonly startedAt: number;
+  readonly endedAt: number | null;
+  /** Of a schedule with `until`. */
+  readonly backAt: number | null;
+  /** How many steps there are, without undos and what always runs. */
+  readonly total: number;
+  readonly turn: Turn;
+  /** From then on only undos and what always runs are left. */
+  readonly trouble: Trouble | null;
+  /** Set once a cleanup step was refused for the requester. Others can take the cleanup over until then; `by` has. */
+  readonly takeover?: { readonly until: number; readonly by: PersonRef | null };
+  /** Steps that changed something which was not taken back, by position. */
+  readonly standing: readonly number[];
+  /** The newest results, for its message. */
+  readonly recent: readonly Pick<StepResult, "name" | "role" | "outcome" | "says">[];
+  /** Names of the steps that failed. */
+  readonly failed: readonly string[];
+  /** The moment of the data that a step restored. */
+  readonly restoredTo: number | null;
+  /** About its end. */
+  readonly says: string;
+}
+
+export interface Trouble {
+  readonly end: "failed" | "stopped";
+  readonly says: string;
+  readonly undoes: boolean;
+}
+
+/** The step whose turn it is. */
+export interface Turn extends Pick<Step, "name" | "role"> {
+  readonly position: number;
+  readonly since: number;
+  /** What it does or waits for. */
+  readonly says: string;
+  /** When it fails, and what happens then. */
+  readonly deadline?: { readonly at: number; readonly next: string } | undefined;
+  /** The request that makes its change. */
+  readonly request?: RequestId | undefined;
+  /** How many requests it has made. */
+  readonly tries: number;
+  /** When it is given up, once it was seen beyond its deadline. */
+  readonly givenUpAt?: number | undefined;
+  /** Of a metric: since when it is within its bounds, and when it was last seen so. */
+  readonly holds?: { readonly since: number; readonly seenAt: number } | undefined;
+  /** The step is refused for the person whom the run acts for. */
+  readonly needsTakeover?: true | undefined;
+  /** Of a question: null while it is open, then who confirmed. */
+  readonly confirmedBy?: string | null;
+}
+
+export interface StepResult extends Pick<Step, "name" | "role"> {
+  readonly position: number;
+  readonly outcome: "done" | "failed";
+  readonly says: string;
+  readonly request?: RequestId;
+  /** Where something was, or may have been, written. */
+  readonly changed?: Changed;
+  /** Nobody has seen its Job end. */
+  readonly mayGoOn?: true;
+  /** The end of a Job's log, redacted. */
+  readonly output?: Output;
+}
+
+export interface Changed {
+  readonly undo: Invocation | null;
+  readonly uids: readonly string[];
+  /** What a `scale` has set. */
+  readonly replicas?: number;
+}
+
+export interface Output {
+  readonly cluster: string;
+  readonly namespace: string;
+  readonly text: string;
+}
+
+export interface Schedule extends Omit<Repeat, "times" | "replaces"> {
+  /** Of the request in which it was approved. */
+  readonly id: RequestId;
+  readonly title: string;
+  readonly requester: PersonRef;
+  readonly channelId: string;
+  /** null once it has ended. */
+  readonly nextAt: number | null;
+  /** How many runs it has started. */
+  readonly count: number;
+}

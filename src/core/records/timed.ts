@@ -1,0 +1,56 @@
+// A timed change: one field of one object is changed, and the bot puts it back at the end.
+
+import type { CanaryCourse, PlannedCanary } from "./canary.ts";
+import type { PlannedDrill } from "./drill.ts";
+import type { RequestId } from "../ids.ts";
+import type { Json } from "../json/json.ts";
+import type { Call, ObjectRef } from "../kube/kube.ts";
+import type { Person } from "../person.ts";
+
+/** Of a plan with one change, which is a merge patch. It is approved with the plan, so the undo needs no votes. */
+export type PlannedEnd = {
+  readonly afterMs: number;
+  /** Its path in the object. It must hold no secret. */
+  readonly field: readonly string[];
+  /** null: the field is absent. */
+  readonly before: Json;
+  readonly during: Json;
+  /** With it, `before` and `during` are only the weights in the field, so other edits of the route do not block the undo. */
+  readonly canary?: PlannedCanary;
+};
+
+export type TimedOutcome = "undone" | "changed" | "gone" | "never-made" | "kept";
+
+/** Stored before the change is sent, and removed when nothing is left to do. The undo needs no other record. */
+export interface TimedChange extends PlannedEnd {
+  readonly id: RequestId;
+  readonly title: string;
+  readonly object: ObjectRef;
+  readonly call: Call;
+  /** The rights with which the change was made. They outlast the requester's membership and sign-in. */
+  readonly as: { readonly person: Person; readonly role: string };
+  /** Where it was requested. */
+  readonly channelId: string;
+  readonly write: "none" | "unsure" | "made";
+  readonly endsAt: number;
+  /** From then on the change itself is not sent any more. */
+  readonly ending: { readonly at: number; readonly why: string } | null;
+  /** The undo is in the audit log, and may have been sent. */
+  readonly isUndoing: boolean;
+  /** What people were last told about an undo that fails. */
+  readonly trouble: { readonly at: number; readonly says: string } | null;
+  readonly outcome: { readonly kind: TimedOutcome; readonly at: number; readonly says: string } | null;
+  readonly course?: CanaryCourse;
+  readonly drill?: PlannedDrill;
+  readonly incident?: string;
+}
+
+export interface TimedReads {
+  get(id: string): Promise<TimedChange | null>;
+  all(): Promise<readonly TimedChange[]>;
+}
+
+export interface TimedWrites {
+  put(timed: TimedChange): Promise<void>;
+  remove(id: string): Promise<void>;
+}

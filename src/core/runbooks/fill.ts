@@ -1,0 +1,34 @@
+// Placeholders: `{{name}}` in the texts of a runbook.
+import { isJsonObject } from "../json/json.ts";
+
+const placeholder = /\{\{[ \t]*([A-Za-z_][\w-]*)[ \t]*\}\}/g;
+
+/** Go templates close their blocks with these. Like `{{.Name}}`, they are not ours. */
+export const templateWords: readonly string[] = ["else", "end"];
+
+/** What each run fills in by itself. A parameter named requestedAt is filled in before, so it keeps its value. */
+export function ownValues(run: string, requestedAt: number): Readonly<Record<string, string>> {
+  return { run, requestedAt: new Date(requestedAt).toISOString() };
+}
+
+/** In every text, however deep; not in keys. What is filled in is not read again, and unknown placeholders stay. */
+export function fill<T>(value: T, values: Readonly<Record<string, string>>): T {
+  return replaced(value, (whole, name) => (Object.hasOwn(values, name) ? (values[name] ?? whole) : whole)) as T;
+}
+
+/** `{{ name }}` as `{{name}}`, which is one word of a command. */
+export function normalised<T>(value: T): T {
+  return replaced(value, (whole, name) => (templateWords.includes(name) ? whole : `{{${name}}}`)) as T;
+}
+
+export function placeholdersIn(text: string): readonly string[] {
+  const names = [...text.matchAll(placeholder)].map(([, name = ""]) => name);
+  return [...new Set(names)].filter((name) => !templateWords.includes(name));
+}
+
+function replaced(value: unknown, by: (whole: string, name: string) => string): unknown {
+  if (typeof value === "string") return value.replace(placeholder, by);
+  if (Array.isArray(value)) return value.map((one) => replaced(one, by));
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, replaced(one, by)]));
+}

@@ -1,0 +1,56 @@
+// One value held to its parameter's schema.
+import { RE2JS } from "re2js";
+import type { Parameter } from "./runbook.ts";
+
+/** Where the schema names no `maxLength`. */
+const longestText = 1_000;
+/** Values end in shells, paths and PromQL: without `enum` or `pattern`, nothing that means something there. */
+const plainWord = /^[A-Za-z0-9._:/@+][A-Za-z0-9._:/@+-]*$/;
+/** Curly quotes too: a command makes straight ones of them. */
+const neverInText = /\{\{|["“”„‟«»″\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;
+const decimal = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
+
+/** One spelling for each value, so that a rule about “0” is not passed by “00”. What is no value of the type stays. */
+export function canonicalValue({ type }: Parameter, text: string): string {
+  if (type === "string") return text;
+  if (type === "boolean") return text.toLowerCase();
+  return decimal.test(text) ? String(Number(text)) : text;
+}
+
+/** Completes “It …”; null where the value is right. */
+export function whyWrong(parameter: Parameter, text: string): string | null {
+  const value = canonicalValue(parameter, text);
+  const choices = parameter.enum?.map(String);
+  if (choices?.includes(value) === false) return `must be one of ${choices.join(", ")}`;
+  if (parameter.type === "boolean") return value === "true" || value === "false" ? null : "must be true or false";
+  return parameter.type === "string" ? whyWrongText(parameter, value) : whyWrongNumber(parameter, value);
+}
+
+function whyWrongNumber({ type, minimum, maximum }: Parameter, text: string): string | null {
+  const value = decimal.test(text) ? Number(text) : Number.NaN;
+  if (type === "integer" && !Number.isSafeInteger(value)) return "must be a whole number";
+  if (!Number.isFinite(value)) return "must be a number";
+  if (minimum !== undefined && value < minimum) return `must be at least ${minimum}`;
+  return maximum !== undefined && value > maximum ? `must be at most ${maximum}` : null;
+}
+
+function whyWrongText(parameter: Parameter, text: string): string | null {
+  const { pattern, minLength = 0, maxLength = longestText } = parameter;
+  const { length } = [...text];
+  if (neverInText.test(text)) return "can't hold {{, double quotes or control characters";
+  if (length < minLength) return `must have at least ${minLength} characters`;
+  if (length > maxLength) return `must have at most ${maxLength} characters`;
+  if (pattern !== undefined) return RE2JS.compile(pattern).matcher(text).find() ? null : `must match ${pattern}`;
+  if (parameter.enum !== undefined || plainWord.test(text)) return null;
+  return text === "" ? "can't be empty" : "takes only letters, digits and ._:/@+- and can't start with a dash";
+}
+
+/** What RE2 says against a pattern, or null. */
+export function whyNoPattern(pattern: string): string | null {
+  try {
+    RE2JS.compile(pattern);
+    return null;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}

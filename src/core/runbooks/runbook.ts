@@ -1,0 +1,96 @@
+// A runbook as the configuration declares it: parameters, and steps whose texts may hold `{{name}}`.
+import type { Digest } from "../json/digest.ts";
+import type { GroupName } from "../ids.ts";
+import type { JsonObject } from "../json/json.ts";
+import type { RiskKind } from "../policy/risk.ts";
+
+export interface Runbook {
+  readonly name: string;
+  readonly title: string;
+  /** As its authors count. Approvals go by the digest. */
+  readonly version: string;
+  /** Of all that it means. */
+  readonly digest: Digest;
+  /** From `accounts`: whom clusters see. */
+  readonly account: string;
+  /** For steps that name none. */
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+  readonly parameters: readonly Parameter[];
+  readonly steps: readonly RunbookStep[];
+  /** After the steps, however they ended. */
+  readonly finally: readonly RunbookStep[];
+  /** Of a restore: how much data may be lost, and how long it may take. */
+  readonly objectives: Objectives;
+}
+
+export interface Objectives {
+  readonly rpoMs?: number;
+  readonly rtoMs?: number;
+}
+
+export type ParameterValue = string | number | boolean;
+
+/** One property of the runbook's JSON Schema. Without a default it is required. */
+export interface Parameter {
+  readonly name: string;
+  readonly type: "string" | "integer" | "number" | "boolean";
+  readonly title?: string;
+  readonly description?: string;
+  readonly default?: ParameterValue;
+  readonly enum?: readonly ParameterValue[];
+  /** RE2 syntax. */
+  readonly pattern?: string;
+  readonly minLength?: number;
+  readonly maxLength?: number;
+  readonly minimum?: number;
+  readonly maximum?: number;
+}
+
+export interface RunbookStep {
+  /** No other step of the runbook has it. */
+  readonly name: string;
+  readonly task: Task;
+  /** What takes it back after a failure. `undo: auto` is the `undo-of` its own name. */
+  readonly undo: Task | null;
+  /** From its turn to its end; of a wait or a metric, beyond the time that it is meant to take. */
+  readonly timeoutMs: number;
+  readonly onFailure: "undo" | "stop" | "continue";
+  /** Risks that it may have at its turn, beside those that it has when it is requested. */
+  readonly permit: readonly RiskKind[];
+  /** `CLUSTER:NAMESPACE/NAME` of a dataset: the step waits until its gate is open. */
+  readonly gate?: string;
+}
+
+export type Task =
+  /** As people type it, without the slash command. */
+  | { readonly kind: "command"; readonly command: string; readonly manifest: JsonObject | null }
+  /** A whole object; a Job is followed to its end. Without a name it gets one of the run's. */
+  | { readonly kind: "create"; readonly object: JsonObject }
+  | {
+      readonly kind: "http";
+      /** Its name under `endpoints`. */
+      readonly endpoint: string;
+      readonly method: string;
+      readonly path: string;
+      readonly body: JsonObject | null;
+    }
+  /** The undo that the plan of an earlier step named. */
+  | { readonly kind: "undo-of"; readonly step: string }
+  | Pause;
+
+/** Steps that change nothing. */
+export type Pause =
+  | { readonly kind: "wait"; readonly forMs: number }
+  | {
+      readonly kind: "metric";
+      readonly query: string;
+      /** Every series must be within both. */
+      readonly min: number | null;
+      readonly max: number | null;
+      readonly forMs: number;
+      /** Which Prometheus, where there are several. */
+      readonly instance: string | null;
+    }
+  | { readonly kind: "confirm"; readonly question: string }
+  | { readonly kind: "approval"; readonly count: number; readonly from: readonly GroupName[] };

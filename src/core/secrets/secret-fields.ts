@@ -1,0 +1,105 @@
+// Masks the secrets in an object of any kind: values under secret names, values after secret flags, and secrets inside texts.
+import { isJsonObject, type Json, type JsonObject, listAt, mapValues, textAt } from "../json/json.ts";
+import {
+  isAboutSecret,
+  isHarmless,
+  isPlainName,
+  isReferenceName,
+  isSecretFlag,
+  isSecretMapName,
+  isSecretName,
+  type Mask,
+} from "./secret-names.ts";
+import { optionReader } from "./secret-options.ts";
+import { maskText } from "./secrets.ts";
+
+interface Place {
+  readonly name: string;
+  /** `secrets`: below `credentials` or the like. `reference`: directly in `secretKeyRef` or the like. */
+  readonly within: "plain" | "secrets" | "reference";
+  readonly mask: Mask;
+}
+
+/** Keeps the structure. Doing it twice changes nothing more. */
+export function maskFields<T extends Json>(value: T, mask: Mask): T {
+  return inAny(value, { name: "", within: "plain", mask }) as T;
+}
+
+function inAny(value: Json, place: Place): Json {
+  if (Array.isArray(value)) return inList(listAt(value), place, []);
+  if (isJsonObject(value)) return inMap(value, place);
+  if (typeof value !== "string" && typeof value !== "number") return value;
+  if (isSecret(value, place)) return place.mask(String(value), "assigned secret");
+  return typeof value === "string" ? maskText(value, "config", place.mask) : value;
+}
+
+function isSecret(value: string | number, { name, within }: Place): boolean {
+  const text = String(value);
+  // A quota counts Secrets, and ports and sizes stand among credentials.
+  const isSmallNumber = /^\d{1,5}$/.test(text);
+  if (within === "reference" && (/^(?:secret)?keys?$/i.test(name) || !isSecretName(name))) return false;
+  if (isSecretName(name)) return !isHarmless(text) && !(isSmallNumber && /(?:secrets|tokens|keys)$/i.test(name));
+  // A file's name has one line. Its content may stand under the same key.
+  if (text.includes("\n")) return within === "secrets" || isSecretMapName(name);
+  return within === "secrets" && !isAboutSecret(name) && !isSmallNumber && !isHarmless(text);
+}
+
+function inMap(map: JsonObject, { name, within: above, mask }: Place): JsonObject {
+  const within = isReferenceName(name)
+    ? "reference"
+    : above === "secrets" || isSecretMapName(name)
+      ? "secrets"
+      : "plain";
+  return mapValues(map, (item, key) => {
+    const place: Place = { name: nameOf(key, map), within: namesEntry(key, map, name) ? "reference" : within, mask };
+    // A container's program is in `command`, and its options may be in `args`.
+    if (key === "args" && Array.isArray(item)) return inList(listAt(item), place, listAt(map, "command"));
+    return inAny(item, place);
+  });
+}
+
+/** Variables, headers, Helm parameters and JSON patches keep the name beside the value. */
+function nameOf(key: string, map: JsonObject): string {
+  if (!/^(?:value|values|default)$/.test(key) || "operator" in map || "effect" in map) return key;
+  return textAt(map, "name") || textAt(map, "key") || textAt(map, "path") || key;
+}
+
+/** Whether `key` names a label, or an entry of a Secret or a ConfigMap. */
+function namesEntry(key: string, map: JsonObject, parent: string): boolean {
+  if (key === "secretKey") return "remoteRef" in map;
+  if (key !== "key" && key !== "keys") return false;
+  if (["operator", "effect", "path", "value"].some((other) => other in map)) return true;
+  return /(?:secrets?|configmap|extract)$/i.test(parent)
+    ? "name" in map || "secretName" in map || parent === "extract"
+    : isSelector(map);
+}
+
+/** Kubernetes' SecretKeySelector, under a field of any name. */
+function isSelector(map: JsonObject): boolean {
+  const hasOnlyItsFields = Object.keys(map).every((key) => ["name", "key", "namespace", "optional"].includes(key));
+  return hasOnlyItsFields && "name" in map && isPlainName(textAt(map, "key"));
+}
+
+function inList(items: readonly Json[], place: Place, command: readonly Json[]): readonly Json[] {
+  const read = optionReader();
+  for (const word of command) read(textAt(word));
+  return items.map((item, index) => {
+    if (typeof item === "object" || typeof item === "boolean") return inAny(item, place);
+    const word = String(item);
+    // `imagePullSecrets` and their like list names.
+    if (/secrets$/i.test(place.name) && isPlainName(word)) return item;
+    const inOption = read(word);
+    const offset = inOption === -1 ? secretOffset(word, textAt(items[index - 1] ?? command.at(-1))) : inOption;
+    if (offset === -1 || isHarmless(word.slice(offset))) return inAny(item, place);
+    return word.slice(0, offset) + place.mask(word.slice(offset), "assigned secret");
+  });
+}
+
+/** One argument is one value, with any spaces and quotes in it. -1 where the argument is no secret as a whole. */
+function secretOffset(word: string, previous: string): number {
+  if (isSecretFlag(previous) && !/^(?:--|-\w$)/.test(word)) return 0;
+  const name = /^[\w.-]{1,200}(?==)/.exec(word)?.[0] ?? "";
+  // `PGPASSWORD=X psql` is a script, and `-Dpassword=X -Xmx1g` holds several options.
+  const isOneValue = /^-|\./.test(name) && !/ -|\n/.test(word);
+  return isOneValue && isSecretName(name) ? name.length + 1 : -1;
+}

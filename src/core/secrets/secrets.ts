@@ -1,0 +1,50 @@
+// Removes secrets from any text that leaves the process or is kept. `secret-fields.ts` does the same for objects.
+import { isJsonObject, type Json } from "../json/json.ts";
+import { addressSpans } from "./secret-addresses.ts";
+import { assignmentSpans } from "./secret-assignments.ts";
+import type { TextKind } from "./secret-extent.ts";
+import type { Mask } from "./secret-names.ts";
+import { optionSpans } from "./secret-options.ts";
+import { maskShapes } from "./secret-shapes.ts";
+import { maskSpans } from "./secret-spans.ts";
+
+export const redactedMask: Mask = (_secret, kind) => `[redacted: ${kind}]`;
+
+/** The text with each secret replaced by `[redacted: kind]`. Doing it twice changes nothing more. */
+export function redact(text: string): string {
+  return maskText(text, "prose", redactedMask);
+}
+
+/** Takes time in proportion to the text's length. */
+export function maskText(text: string, kind: TextKind, mask: Mask): string {
+  const credentials = (secret: string) => mask(secret, "credentials");
+  const shaped = maskShapes(maskSpans(text, addressSpans(text), credentials), mask);
+  const named = maskSpans(shaped, assignmentSpans(shaped, kind), (secret) => mask(secret, "assigned secret"));
+  return maskSpans(named, optionSpans(named), credentials);
+}
+
+/** For a parser's complaint about a file: it may quote a value without the name that shows it to be a secret. */
+export function withoutSecretsOf(file: string, complaint: string): string {
+  const quoted = new Set<string>();
+  maskText(file, "config", (secret) => {
+    // No parser complains of plain words, and the complaint may have the same ones.
+    if (/^[A-Za-z ]+$/.test(secret)) return "***";
+    // To YAML, a password that begins with one of these is a tag, an anchor or an alias. It is named without the sign.
+    for (const form of [secret, secret.replace(/^[!&*|>]+/, "")]) if (form.length > 3) quoted.add(form);
+    return "***";
+  });
+  const known = [...quoted].slice(0, 1_000);
+  return redact(known.reduce((text, secret) => text.replaceAll(secret, "***"), complaint));
+}
+
+/** A JSON value of the bot's own with every string in it redacted, keys included. */
+export function redactJson<T extends Json>(value: T): T {
+  return redactAny(value) as T;
+}
+
+function redactAny(value: Json): Json {
+  if (typeof value === "string") return redact(value);
+  if (Array.isArray(value)) return (value as readonly Json[]).map(redactAny);
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [redact(key), redactAny(item)]));
+}

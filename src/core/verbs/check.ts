@@ -1,0 +1,64 @@
+// A routine check: what it is handed, and what it reports.
+import type { Target } from "./params.ts";
+import type { Person } from "../person.ts";
+import type { Ports } from "../ports/index.ts";
+
+/** Each set includes those before it. */
+export const checkSets = ["daily", "weekly", "monthly"] as const;
+
+export const checkNeeds = [
+  "checks",
+  "clusters",
+  "clock",
+  "datasets",
+  "policy",
+  "systems",
+  "grants",
+  "requests",
+  "manifests",
+] as const;
+
+export interface Checking {
+  /** With the asker's rights. The check itself asks the policy, by `checks.denies`. */
+  readonly ports: Pick<Ports, (typeof checkNeeds)[number]>;
+  readonly target: Exclude<Target, { readonly kind: "object" }>;
+  readonly person: Person;
+  readonly now: number;
+}
+
+export interface Mend {
+  readonly label: string;
+  /** Without the slash command. It must mean the same in every channel. */
+  readonly command: string;
+}
+
+export interface ByHand {
+  readonly says: string;
+  readonly paste?: string;
+}
+
+export interface Problem {
+  /** One sentence that names the object, without a full stop. */
+  readonly says: string;
+  /** Something is broken now. These come first. */
+  readonly isFailing?: boolean;
+  /** The kind of trouble, without figures. A known finding is new again when this changes. */
+  readonly how?: string;
+  /** The most useful read, where no change mends it. */
+  readonly mend: Mend;
+  /** Where no verb mends it: what to do, and the command for it if there is one. */
+  readonly byHand?: ByHand;
+}
+
+export type Verdict =
+  /** `key` names the same thing in every run. Without a problem it is fine. */
+  | { readonly key: string; readonly problem: Problem | null }
+  /** A sentence about what could not be read or compared. */
+  | { readonly unchecked: string };
+
+export interface Check {
+  /** One word, which people type to run it alone. */
+  readonly name: string;
+  readonly set: (typeof checkSets)[number];
+  readonly run: (checking: Checking) => Promise<readonly Verdict[]>;
+}

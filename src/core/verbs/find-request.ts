@@ -1,0 +1,41 @@
+// Requests by id, as typed: or a refusal that says how to find one.
+import { parseRequestId, type RequestId } from "../ids.ts";
+import type { PrunedRequest } from "../ports/pruning.ts";
+import type { Requests } from "../ports/requests.ts";
+import { type Refusal, refuse } from "../refusal.ts";
+import type { Request } from "../records/request.ts";
+
+export async function findRequest(requests: Requests, id: RequestId): Promise<Request | Refusal> {
+  const found = await requests.get(id);
+  if (found !== null) return found;
+  const left = await requests.pruned(id);
+  if (left !== null) return prunedRefusal(left);
+  return refuse(
+    "no-such-request",
+    `There is no request ${id}.`,
+    "Open requests: `/ops approvals`. Older ones: `/ops audit`",
+  );
+}
+
+/** What it was, when its words went, and where they are. */
+export function prunedRefusal(left: PrunedRequest): Refusal {
+  const { id, verb, state, createdAt, endedAt, prunedAt, record, archive } = left;
+  const ended = endedAt === null ? "" : `, ended on ${dayOf(endedAt)}`;
+  const where = archive === null ? "There is no archive copy." : `Archive copy: ${archive}.`;
+  return refuse(
+    "request-pruned",
+    `${id} (${verb}, ${state}) was requested on ${dayOf(createdAt)}${ended}. The retention policy deleted its content on ${dayOf(prunedAt)} (audit log entry ${record}).`,
+    `${where} Earlier proofs of its audit log entries stay valid.`,
+  );
+}
+
+function dayOf(at: number): string {
+  return new Date(at).toISOString().slice(0, 10);
+}
+
+export function readRequestId(text: string): RequestId | Refusal {
+  return (
+    parseRequestId(text) ??
+    refuse("bad-argument", `“${text}” is not a request id.`, "Ids look like r-4k7m2qx. Open requests: `/ops approvals`")
+  );
+}

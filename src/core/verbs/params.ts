@@ -1,0 +1,257 @@
+// What a verb takes: each parameter knows how to read itself, its usage line and its place in help and modals.
+import type { ObjectRef } from "../kube/kube.ts";
+import type { Refusal } from "../refusal.ts";
+import { isRefusal, refuse } from "../refusal.ts";
+
+/**
+ * Where a parameter stands: `word` in order, `rest` all words that are left, `flag` as --name VALUE, `switch` as --name,
+ * `document` a manifest from a file, a snippet or a form, `target` a word that dispatch resolves to one object, `field` what only
+ * the verb's own form asks for, and nobody types into a command.
+ */
+export interface Param<T> {
+  readonly place: "word" | "rest" | "flag" | "switch" | "document" | "target" | "field";
+  readonly optional: boolean;
+  /** In capitals as in kubectl's help, e.g. `TARGET`, `N`, `DURATION`. */
+  readonly usage: string;
+  readonly summary: string;
+  /** The value of what was typed; `undefined` where an optional one was left out. */
+  readonly read: (text: string | undefined) => T | Refusal;
+  /** The word that people say before it: `on TARGET`, `for DURATION`. It says which parameter is meant, wherever it stands. */
+  readonly after?: string;
+  /** For `rest`: a text in another language, such as PromQL, whose quotes, spaces and single dashes are its own. */
+  readonly isAsTyped?: true;
+  /** For `rest`: people's own words, in which only the verb's own flags are flags. */
+  readonly isProse?: true;
+  /** For `rest`: KEY=VALUE words. A value with a space keeps its quotes, so that it is never taken for two. */
+  readonly isPairs?: true;
+  /** For a word: taken, as `read` spells it, only where it is the only word and right. Any other words are too many. */
+  readonly isAlone?: true;
+  /** For a flag: a first word that looks so is its value. */
+  readonly bare?: RegExp;
+  /** For a flag: its value is a list with commas between, so repeating it adds to the list. */
+  readonly isList?: true;
+  /** For `--cluster` and `--namespace`: the channel does not fill it in. */
+  readonly isTypedOnly?: true;
+  /** For targets: which kinds the verb works on. */
+  readonly target?: TargetSpec;
+}
+
+export interface TargetSpec {
+  /** Resources as `deployments.apps`; empty means any kind. A name that several kinds have brings a menu. */
+  readonly kinds: readonly string[];
+  /** Further kinds, tried only if no object of `kinds` has the name. Without `kinds`: if no workload has it. */
+  readonly otherwise?: readonly string[];
+  /** Whether a namespace or a cluster alone is a target too; `place`: only such a one, which the asker need not be able to see. */
+  readonly scope: "object" | "object-or-scope" | "place";
+  /** Left out it is everything, wherever it is said; else what the channel or the thread is about. */
+  readonly isTypedOnly?: true;
+  /** A pod that is no longer there is a target too, with no uid. */
+  readonly mayBeGone?: true;
+  /** In `staging/checkout`, the first part may be a cluster as well as a namespace. */
+  readonly mayBeginWithCluster?: true;
+  /** The parameter, a text as it is typed, whose last word it is where that names one; in quotes all is text. */
+  readonly endsText?: string;
+  /** The parameter, a text in another language, after which it stands where that is one plain word: `errors checkout`. */
+  readonly afterName?: string;
+}
+
+/** What a resolved target is: one object, or for reads a scope. */
+export type Target =
+  | { readonly kind: "object"; readonly object: ObjectRef }
+  | { readonly kind: "namespace"; readonly cluster: string; readonly namespace: string }
+  | { readonly kind: "cluster"; readonly cluster: string }
+  | { readonly kind: "everything" };
+
+/** The cluster that it is in; null for everything. */
+export function clusterIn(target: Target): string | null {
+  if (target.kind === "everything") return null;
+  return target.kind === "object" ? target.object.cluster : target.cluster;
+}
+
+export type Params = Readonly<Record<string, Param<unknown>>>;
+
+export type ArgsOf<P extends Params> = { readonly [K in keyof P]: P[K] extends Param<infer T> ? T : never };
+
+interface Words {
+  readonly usage: string;
+  readonly summary: string;
+}
+
+type Reader<T> = (text: string) => T | Refusal;
+
+function needed<T>(place: Param<T>["place"], words: Words, reader: Reader<T>): Param<T> {
+  return {
+    place,
+    optional: false,
+    ...words,
+    read: (text) =>
+      text === undefined || text === ""
+        ? refuse("missing-argument", `${words.usage} is missing (${words.summary}).`, "Add it to the command.")
+        : reader(text),
+  };
+}
+
+function optional<T>(place: Param<T>["place"], words: Words, reader: Reader<T>): Param<T | undefined> {
+  return { place, optional: true, ...words, read: (text) => (text === undefined ? undefined : reader(text)) };
+}
+
+const asIs: Reader<string> = (text) => text;
+
+export const word = (words: Words): Param<string> => needed("word", words, asIs);
+export const optionalWord = (words: Words): Param<string | undefined> => optional("word", words, asIs);
+export const optionalWordOf = <T>(words: Words, reader: Reader<T>): Param<T | undefined> =>
+  optional("word", words, reader);
+export const rest = (words: Words): Param<string> => needed("rest", words, asIs);
+export const optionalRest = (words: Words): Param<string | undefined> => optional("rest", words, asIs);
+/** All that is left, as it was typed; only the verb's own `--flags` are taken out. */
+export const asTyped = (words: Words): Param<string> => ({ ...needed("rest", words, asIs), isAsTyped: true });
+export const optionalAsTyped = (words: Words): Param<string | undefined> => ({
+  ...optionalRest(words),
+  isAsTyped: true,
+});
+export const flag = (words: Words): Param<string | undefined> => optional("flag", words, asIs);
+
+/** `--name`: true when given. */
+export function onOff(summary: string): Param<boolean> {
+  return { place: "switch", optional: true, usage: "", summary, read: (text) => text !== undefined };
+}
+
+/** A whole number within bounds, both included. */
+export function wholeNumber(words: Words & { readonly min: number; readonly max: number }): Reader<number> {
+  return (text) => {
+    // One spelling each: a rule about “0” must not be passed by “00”.
+    const value = /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : Number.NaN;
+    if (value >= words.min && value <= words.max) return value;
+    return refuse(
+      "bad-argument",
+      `${words.usage} must be a whole number from ${words.min} to ${words.max}, not “${text}”.`,
+      `For example ${Math.max(words.min, 1)}.`,
+    );
+  };
+}
+
+export function wordOf<T>(words: Words, reader: Reader<T>): Param<T> {
+  return needed("word", words, reader);
+}
+
+export function flagOf<T>(words: Words, reader: Reader<T>): Param<T | undefined> {
+  return optional("flag", words, reader);
+}
+
+/** `--name a --name b` is `--name a,b`. */
+export function listFlagOf<T>(words: Words, reader: Reader<T>): Param<T | undefined> {
+  return { ...flagOf(words, reader), isList: true };
+}
+
+/** The text of a manifest: typed in a form, uploaded, or taken from a message. */
+export function document(summary: string): Param<string> {
+  return needed("document", { usage: "MANIFEST", summary }, asIs);
+}
+
+/** Asked for by the verb's own form. */
+export function field(summary: string): Param<string | undefined> {
+  return optional("field", { usage: "", summary }, asIs);
+}
+
+/** A target as dispatch resolved it; `read` sees the full name only to keep it, resolution is dispatch's. */
+export function target(spec: TargetSpec & { readonly summary: string }): Param<ObjectRef> {
+  return resolved<ObjectRef>(spec, false);
+}
+
+/** One object, a namespace, a cluster or everything. */
+export function scope(
+  spec: Pick<TargetSpec, "isTypedOnly" | "endsText" | "otherwise" | "afterName"> & ScopeWords,
+): Param<Target> {
+  return resolved<Target>({ ...spec, kinds: spec.kinds ?? [], scope: "object-or-scope" }, true);
+}
+
+interface ScopeWords {
+  readonly summary: string;
+  readonly kinds?: readonly string[];
+}
+
+/** A namespace or a cluster, for who asks for access there. */
+export function place(spec: { readonly summary: string }): Param<Target> {
+  return resolved<Target>({ kinds: [], scope: "place", summary: spec.summary }, true);
+}
+
+function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional: boolean): Param<T> {
+  return {
+    place: "target",
+    optional: isOptional,
+    usage: "TARGET",
+    summary: spec.summary,
+    target: {
+      ...{ kinds: spec.kinds, scope: spec.scope },
+      ...(spec.isTypedOnly === undefined ? {} : { isTypedOnly: spec.isTypedOnly }),
+      ...(spec.otherwise === undefined ? {} : { otherwise: spec.otherwise }),
+      ...(spec.endsText === undefined ? {} : { endsText: spec.endsText }),
+      ...(spec.afterName === undefined ? {} : { afterName: spec.afterName }),
+      ...(spec.mayBeginWithCluster === undefined ? {} : { mayBeginWithCluster: spec.mayBeginWithCluster }),
+      ...(spec.mayBeGone === undefined ? {} : { mayBeGone: spec.mayBeGone }),
+    },
+    read: () => {
+      throw new Error("a target is resolved by dispatch, not read");
+    },
+  };
+}
+
+/** The parameter with the word before it that people say: `said("for", …)` is read from `for 2h`. */
+export function said<T>(word: string, param: Param<T>): Param<T> {
+  return { ...param, after: word };
+}
+
+const durationPattern = /^(\d{1,6})(s|m|h|d)$/;
+const unitMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+
+/** `90s 15m 2h 3d` in milliseconds; nothing else, so that no two people read it differently. */
+export function readDuration(text: string): number | Refusal {
+  const match = durationPattern.exec(text);
+  const unit = match?.[2];
+  if (match === null || unit === undefined || !(unit in unitMs)) {
+    return refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d.");
+  }
+  return Number(match[1]) * unitMs[unit as keyof typeof unitMs];
+}
+
+/** The same reader, whose refusals end with a whole command that is right. */
+export function withExample<T>(command: string, read: (text: string) => T | Refusal): (text: string) => T | Refusal {
+  return (text) => {
+    const value = read(text);
+    return isRefusal(value) ? refuse(value.code, value.message, `${value.hint} Example: \`/ops ${command}\``) : value;
+  };
+}
+
+/** One word that `readDuration` reads back as the same: whole hours, else whole minutes, else seconds. */
+export function durationWord(ms: number): string {
+  const unit = (["h", "m"] as const).find((one) => ms % unitMs[one] === 0) ?? "s";
+  return `${Math.floor(ms / unitMs[unit])}${unit}`;
+}
+
+/** `90s 15m 2h 1h30m` of whole seconds, for people; the longest unit first. */
+export function durationText(ms: number): string {
+  let left = Math.max(0, Math.floor(ms / 1_000)) * 1_000;
+  let text = "";
+  for (const unit of ["d", "h", "m", "s"] as const) {
+    const count = Math.floor(left / unitMs[unit]);
+    left -= count * unitMs[unit];
+    if (count > 0) text += `${count}${unit}`;
+  }
+  return text === "" ? "0s" : text;
+}
+
+/** Reads every parameter of a verb; the first refusal wins. Targets are handed in, resolved. */
+export function readArgs<P extends Params>(
+  params: P,
+  typed: Readonly<Record<string, string>>,
+  targets: Readonly<Record<string, unknown>>,
+): ArgsOf<P> | Refusal {
+  const args: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
+  for (const [name, param] of Object.entries(params)) {
+    const value =
+      param.place === "target" ? targets[name] : param.read(Object.hasOwn(typed, name) ? typed[name] : undefined);
+    if (isRefusal(value)) return value;
+    args[name] = value;
+  }
+  return args as ArgsOf<P>;
+}

@@ -1,0 +1,124 @@
+// Where access is asked for: a namespace or a whole cluster. It is found by the bot's own right, since whoever asks has none there yet.
+import { nearest } from "../../core/text/nearest.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isBuiltInKind, meansNamespace } from "./kind-words.ts";
+import { noSuchCluster } from "./not-found.ts";
+import type { Wanted } from "./resolve.ts";
+import { readTarget } from "./target.ts";
+
+/** What was said of the place; null where nothing was. */
+interface Said {
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+}
+
+/**
+ * Never an object; everything where nothing was said. That a namespace exists is told to who types its whole name: without that,
+ * nobody could ask. Other names are told to nobody who may not see them: of a typo, only those are offered that the asker may get.
+ */
+export async function findPlace(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal> {
+  if (wanted.text === undefined && wanted.namespace === null) return fromContext(clusters, wanted);
+  const said = wanted.text === undefined ? wanted : readPlace(clusters, wanted, wanted.text);
+  if (isRefusal(said)) return said;
+  const { namespace } = said;
+  const cluster = said.cluster ?? wanted.context.cluster;
+  if (cluster !== null && clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
+  if (namespace === null) return cluster === null ? { kind: "everything" } : { kind: "cluster", cluster };
+  const among = cluster === null ? clusters.all().map(({ name }) => name) : [cluster];
+  return inOneOf(clusters, wanted, { namespace, among });
+}
+
+/** In a thread about objects of one namespace that one is meant, else the channel's. A whole cluster is always said. */
+function fromContext(clusters: Clusters, { cluster: named, context }: Wanted): Target | Refusal {
+  const cluster = named ?? context.cluster;
+  if (cluster === null) return { kind: "everything" };
+  if (clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
+  const isOne = new Set(context.objects.map((object) => object.namespace)).size <= 1;
+  const namespace = isOne && cluster === context.cluster ? context.namespace : null;
+  if (namespace !== null) return { kind: "namespace", cluster, namespace };
+  return named === null ? { kind: "everything" } : { kind: "cluster", cluster };
+}
+
+/** `shop`, `shop/`, `ns/shop`, `production`, `production:`, `production:shop`, `production/shop`, and the cluster with -n. */
+function readPlace(clusters: Clusters, wanted: Wanted, text: string): Said | Refusal {
+  const read = readTarget(text, isBuiltInKind);
+  if (isRefusal(read)) return read;
+  const { kind, name } = read;
+  const cluster = read.cluster ?? wanted.cluster;
+  const isCluster = (word: string | null): word is string =>
+    cluster === null && word !== null && clusters.get(word) !== null;
+  if (kind !== null)
+    return meansNamespace(kind) && read.namespace === null
+      ? { cluster, namespace: name }
+      : noPlace(wanted, read.namespace);
+  if (name === null) return { cluster, namespace: read.namespace ?? wanted.namespace };
+  if (isCluster(read.namespace)) return { cluster: read.namespace, namespace: name };
+  if (read.namespace !== null) return noPlace(wanted, read.namespace);
+  return isCluster(name) ? { cluster: name, namespace: wanted.namespace } : { cluster, namespace: name };
+}
+
+function noPlace(wanted: Wanted, namespace: string | null): Refusal {
+  return refuse(
+    "wrong-kind",
+    `“${wanted.text}” is one object, and ${wanted.verb} works on a whole namespace or cluster.`,
+    namespace === null
+      ? `Name a namespace or cluster. Examples: \`/ops help ${wanted.verb}\``
+      : `For its namespace: \`/ops ${wanted.commandWith(`${namespace}/`)}\``,
+  );
+}
+
+async function inOneOf(
+  clusters: Clusters,
+  wanted: Wanted,
+  { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },
+): Promise<Target | Refusal> {
+  const asBot = clusters.as({ kind: "bot" });
+  const having: string[] = [];
+  let away: Refusal | null = null;
+  // Kubernetes knows no capitals in these names: whoever types one means the name without.
+  const name = namespace.toLowerCase();
+  for (const cluster of among) {
+    const names = await asBot.get(cluster)?.namespaces();
+    if (isRefusal(names)) away = names;
+    else if (names?.includes(name) === true) having.push(cluster);
+  }
+  const [only, ...others] = having;
+  if (only === undefined) return away ?? noSuchNamespace(clusters, wanted, { namespace, among });
+  if (others.length === 0) return { kind: "namespace", cluster: only, namespace: name };
+  return refuse(
+    "ambiguous-target",
+    `${having.length} clusters have a namespace “${name}”.`,
+    "Pick one.",
+    choices(
+      wanted,
+      having.map((cluster) => `${cluster}:${name}/`),
+    ),
+  );
+}
+
+async function noSuchNamespace(
+  clusters: Clusters,
+  wanted: Wanted,
+  { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },
+): Promise<Refusal> {
+  const near = clusters.get(namespace) === null ? [] : [`${namespace}:`];
+  for (const cluster of among) {
+    const seen = await clusters.get(cluster)?.namespaces();
+    if (seen === undefined || isRefusal(seen)) continue;
+    near.push(...nearest(namespace, seen).map((one) => `${cluster}:${one}/`));
+  }
+  return refuse(
+    "no-such-namespace",
+    `There is no namespace “${namespace}” in ${among.join(", ")}.`,
+    near.length > 0
+      ? `Did you mean ${near.join(" or ")}?`
+      : "Check the spelling with its owner. Only names that you may see are suggested.",
+    choices(wanted, near),
+  );
+}
+
+function choices(wanted: Wanted, places: readonly string[]): Refusal["choices"] {
+  return places.map((place) => ({ label: place, command: wanted.commandWith(place) }));
+}

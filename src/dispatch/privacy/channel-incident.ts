@@ -1,0 +1,40 @@
+// The incident of a command's channel. The store may be what is down, so reads go on with what was last known.
+
+import type { Incident } from "../../core/records/incident.ts";
+import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
+import { mostOngoing } from "../../features/incidents/model/open.ts";
+import type { Deps } from "../deps.ts";
+
+export interface OfChannel {
+  readonly found: Incident | null;
+  /** The store did not answer. The incident may have become private since. */
+  readonly isStale?: true;
+}
+
+const patienceMs = 2_000;
+const lastKnown = new WeakMap<Store, Map<string, Incident | null>>();
+
+export async function incidentForCommand(
+  { store, clock }: Pick<Deps, "store" | "clock">,
+  channelId: string,
+  isRead: boolean,
+): Promise<OfChannel> {
+  const known = lastKnown.get(store) ?? new Map<string, Incident | null>();
+  lastKnown.set(store, known);
+  const fresh = store.incidents.inChannel(channelId).then((found) => {
+    if (known.size >= mostOngoing) known.clear();
+    known.set(channelId, found);
+    return { found };
+  });
+  if (!isRead) return fresh;
+  const stale = (): OfChannel => ({ found: known.get(channelId) ?? null, isStale: true });
+  const over = new AbortController();
+  try {
+    return await Promise.race([fresh, clock.wait(patienceMs, over.signal).then(stale)]);
+  } catch (error) {
+    if (error instanceof StoreUnavailable) return stale();
+    throw error;
+  } finally {
+    over.abort();
+  }
+}

@@ -1,0 +1,48 @@
+// What the stored requests say about a waiting deployment: who triggered it, and whether it is decided.
+import type { TriggeredBy } from "../../core/records/ci.ts";
+import { effectChanges } from "../../core/records/plan.ts";
+import type { RequestReads } from "../../core/ports/store.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+
+type Reads = Pick<RequestReads, "list">;
+
+/** Everybody who had the bot run this workflow on this commit counts: a lost answer leaves open whose run it is. */
+export async function whoTriggered(requests: Reads, by: TriggeredBy): Promise<readonly string[]> {
+  const found = await requests.list({ object: by.requests, limit: 1_000 });
+  const counts = ({ execution, plan }: Request): boolean =>
+    execution !== null &&
+    (by.workflow === undefined || effectChanges(plan.changes)[0]?.on.toLowerCase() === by.workflow.toLowerCase());
+  return [...by.userIds, ...found.filter(counts).map(({ requester }) => requester.userId)];
+}
+
+export async function requestFor(requests: Reads, key: string): Promise<Request | undefined> {
+  return (await requests.list({ object: key, limit: 1 }))[0];
+}
+
+/** It is over, and its approval has surely not reached GitHub. */
+export function endedUnapproved(request: Request): boolean {
+  const last = request.execution?.steps.at(-1)?.state ?? "not-started";
+  return isOver(request) && (last === "not-started" || last === "refused");
+}
+
+/** A deployment has one request, so that nobody gets around a denial by asking others. */
+export async function whyTaken(requests: Reads, { plan }: Request): Promise<Refusal | null> {
+  const key = plan.triggeredBy && effectChanges(plan.changes)[0]?.foundBy;
+  const first = key === undefined ? undefined : await requestFor(requests, key);
+  if (first === undefined || first.state === "unknown") return null;
+  return refuse(
+    "already-so",
+    `This deployment already has the request ${first.id}.`,
+    `Details: \`/ops request ${first.id}\``,
+  );
+}
+
+/** Whoever triggered the deployment could have approved the runbook. */
+export function notAsStep(): Refusal {
+  return refuse(
+    "not-eligible",
+    "A runbook or a schedule can't approve a deployment.",
+    "A person must request it: `/ops workflow deploy RUN ENVIRONMENT`",
+  );
+}

@@ -1,0 +1,105 @@
+// Finds the grants and standing bindings that an access review is about.
+
+import { type Grant, grantLabel } from "../../../core/records/access.ts";
+import type { CampaignItem, CampaignTerms } from "../../../core/records/campaign.ts";
+import { digestOf } from "../../../core/json/digest.ts";
+import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { type ClusterReader, readAcross, targetsAcross } from "../../../kubernetes/live/across-clusters.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+type Found = Pick<CampaignItem, "what" | "access">;
+
+const grantsMost = 10_000;
+
+export async function gatherAccess(
+  reader: ClusterReader,
+  place: Pick<CampaignTerms, "cluster" | "namespace">,
+): Promise<{ readonly found: readonly Found[]; readonly gaps: readonly string[] }> {
+  const { clusters, grants, checks } = reader.ports;
+  const targets = targetsAcross(clusters, place);
+  if (isRefusal(targets)) return { found: [], gaps: [targets.message] };
+  const denied = checks.denies("grants", []);
+  const live = await grants.list({ states: ["planned", "active", "ending"], limit: grantsMost });
+  const bindings = await readAcross(reader, targets, async (here) => {
+    const kinds = here.namespace === null ? ["clusterrolebindings", "rolebindings"] : ["rolebindings"];
+    const { items } = await here.list(...kinds.map((kind) => `${kind}.rbac.authorization.k8s.io`));
+    return items.filter((one) => !isDefault(one.object) && !isOfGrant(one, live)).map(ofBinding);
+  });
+  const there = live.filter(
+    ({ state, objects }) =>
+      state === "active" &&
+      (["cluster", "namespace"] as const).every(
+        (key) => place[key] === undefined || place[key] === objects.at(-1)?.[key],
+      ),
+  );
+  if (denied !== null) return { found: bindings.found, gaps: [denied, ...bindings.gaps] };
+  return {
+    found: [...(await Promise.all(there.map((grant) => ofGrant(reader, grant)))), ...bindings.found],
+    gaps: bindings.gaps,
+  };
+}
+
+/** An incident may be private, or become so while the review runs. */
+async function ofGrant({ ports }: ClusterReader, { id, role, where, beneficiary, requester }: Grant): Promise<Found> {
+  const incident = (await ports.requests.get(id))?.incident;
+  return {
+    what:
+      incident === undefined
+        ? `${beneficiary.name} has ${role} in ${where} (grant ${id})`
+        : `Grant ${id} of ${incident}`,
+    access: { kind: "grant", id, humans: [beneficiary.human, requester.human] },
+  };
+}
+
+/** Anybody can set a label, so the label alone hides no binding. */
+function isOfGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
+  const label = textAt(object, "metadata", "labels", grantLabel);
+  return grants.some(({ id, objects }) => id === label && objects.some((one) => fullName(one) === fullName(ref)));
+}
+
+/** The only roles that Kubernetes gives to everybody, or to every service account. */
+const forEverybody =
+  /^system:(basic-user|public-info-viewer|(service-account-issuer-|cluster-trust-bundle-)?discovery)$/;
+
+/** Kubernetes' own binding, unless somebody was added to it. */
+export function isDefault(binding: KubeObject): boolean {
+  const role = textAt(binding, "roleRef", "name");
+  const isSystem = (one: Json): boolean => {
+    const name = textAt(one, "name");
+    if (role === "cluster-admin") return name === "system:masters";
+    if (/^system:((un)?authenticated|serviceaccount|anonymous)/.test(name)) return forEverybody.test(role);
+    return (
+      /^(system:|extension-apiserver-authentication-reader$)/.test(role) &&
+      (name.startsWith("system:") ||
+        (textAt(one, "kind") === "ServiceAccount" && textAt(one, "namespace") === "kube-system"))
+    );
+  };
+  return (
+    textAt(binding, "metadata", "labels", "kubernetes.io/bootstrapping") === "rbac-defaults" &&
+    listAt(binding, "subjects").every(isSystem)
+  );
+}
+
+export const bindingContent = (binding: KubeObject): string =>
+  digestOf([textAt(binding, "metadata", "uid"), mapAt(binding, "roleRef"), listAt(binding, "subjects")]);
+
+function ofBinding({ ref, object }: Live): Found {
+  const subjects = listAt(object, "subjects");
+  const named = (kind: string) =>
+    subjects.filter((one) => textAt(one, "kind") === kind).map((one) => textAt(one, "name"));
+  const who = subjects.map(
+    (one) => `${textAt(one, "kind")} ${[textAt(one, "namespace"), textAt(one, "name")].filter(Boolean).join("/")}`,
+  );
+  return {
+    what: `${fullName(ref)} gives ${textAt(object, "roleRef", "name")} to ${who.join(", ") || "nobody"}`,
+    access: {
+      kind: "binding",
+      object: ref,
+      content: bindingContent(object),
+      users: named("User"),
+      groups: named("Group"),
+    },
+  };
+}

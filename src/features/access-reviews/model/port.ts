@@ -1,0 +1,25 @@
+// What verbs may do with the access review. One runs at a time.
+import type { Campaign, CampaignItem, KeepOrRevoke } from "../../../core/records/campaign.ts";
+import type { Json } from "../../../core/json/json.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+
+export interface CampaignAnswer {
+  readonly choice: KeepOrRevoke;
+  readonly by: Person;
+  readonly reason: string;
+  readonly isPressed: boolean;
+}
+
+export interface Campaigns {
+  /** The stored terms that a new review replaces. Refuses while one runs. */
+  toReplace(): Promise<Json | Refusal>;
+  /** With the items that this reviewer can answer now. Refuses everybody but reviewers. */
+  waitingFor(
+    person: Person,
+  ): Promise<{ readonly campaign: Campaign; readonly items: readonly CampaignItem[] } | Refusal>;
+  /** The first answer counts. A revocation follows by a job. */
+  answer(item: string, answer: CampaignAnswer): Promise<CampaignItem | Refusal>;
+  /** Nothing is revoked for lack of an answer. */
+  stop(by: Person): Promise<Campaign | Refusal>;
+}

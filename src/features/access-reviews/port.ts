@@ -1,0 +1,102 @@
+// What the verbs of access reviews are handed.
+
+import { whyNoReviewer, whyOwnAccess } from "../access/model/may-review.ts";
+import { type Campaign, needsAnswer } from "../../core/records/campaign.ts";
+import { isHuman } from "../../core/person.ts";
+import type { Campaigns } from "./model/port.ts";
+import type { Store, Tx } from "../../core/ports/store.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { entryOf } from "../../dispatch/execute/setting-entry.ts";
+import { decideItem, endCampaign, storeCampaign, storedCampaign, withItem } from "./stored.ts";
+
+const toList = "See what is left: `/ops access review`";
+
+export function campaignsPort(deps: Deps): Campaigns {
+  const change = async <T>(work: (tx: Tx, campaign: Campaign) => Promise<T | Refusal>): Promise<T | Refusal> => {
+    const done =
+      deps.recordSealedBecause() ??
+      (await deps.store.transact(async (tx) => {
+        const campaign = await running(tx);
+        return isRefusal(campaign) ? campaign : work(tx, campaign);
+      }));
+    deps.nudge();
+    return done;
+  };
+  return {
+    async toReplace() {
+      // Read first: if another review begins in between, these terms no longer match and nothing is replaced.
+      const terms = entryOf(await deps.store.settings.get("access-review"), "latest");
+      const campaign = await running(deps.store);
+      return isRefusal(campaign)
+        ? terms
+        : refuse(
+            "already-so",
+            `Access review ${campaign.id} is still running, and only one runs at a time.`,
+            "Wait for its end, or type `/ops access review stop`",
+          );
+    },
+    async waitingFor(person) {
+      const campaign = await running(deps.store);
+      if (isRefusal(campaign)) return campaign;
+      const items = campaign.items.filter(
+        (one) => needsAnswer(one) && whyOwnAccess(one, person, deps.clusterNamesOf) === null,
+      );
+      return whyNoReviewer(campaign, person) ?? whyClosed(deps, campaign) ?? { campaign, items };
+    },
+    answer: (id, answer) =>
+      change(async (tx, campaign) => {
+        const closed = whyNoReviewer(campaign, answer.by) ?? whyClosed(deps, campaign);
+        if (closed !== null) return closed;
+        const item = campaign.items.find((one) => one.id === id);
+        if (item === undefined) return refuse("no-review", `Access review ${campaign.id} has no item “${id}”.`, toList);
+        const own = whyOwnAccess(item, answer.by, deps.clusterNamesOf);
+        if (own !== null) return own;
+        if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, toList);
+        const decided = await decideItem(deps, tx, item, answer);
+        await storeCampaign(deps, tx, withItem(campaign, decided));
+        return decided;
+      }),
+    stop: (by) =>
+      change(async (tx, campaign) => {
+        const isAdmin = by.groups.some((group) => deps.inForce().access.admins.includes(group));
+        if (!isAdmin && !isHuman(by, campaign.by.human))
+          return refuse(
+            "not-yours",
+            `Only ${campaign.by.name} and access admins can stop ${campaign.id}.`,
+            "Ask them to type `/ops access review stop`",
+          );
+        // Otherwise a holder could stop the review to save their own access.
+        const isSaved =
+          campaign.unanswered === "revoke" &&
+          campaign.items.some(
+            (one) => one.state === "unanswered" && whyOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
+          );
+        if (isSaved)
+          return refuse(
+            "own-request",
+            `You can't stop ${campaign.id} while your own access waits for an answer.`,
+            "Ask another access admin to type `/ops access review stop`",
+          );
+        await endCampaign(deps, tx, campaign, by);
+        return campaign;
+      }),
+  };
+}
+
+async function running(from: Pick<Store, "settings">): Promise<Campaign | Refusal> {
+  const campaign = await storedCampaign(from);
+  if (campaign !== null && campaign.state !== "over") return campaign;
+  return refuse(
+    "no-review",
+    "No access review is running.",
+    "Start one: `/ops access review start GROUP --unanswered keep`",
+  );
+}
+
+function whyClosed({ clock }: Deps, { id, state, until }: Campaign): Refusal | null {
+  if (state === "gathering")
+    return refuse("busy", `The bot still collects the items of ${id}.`, "Try again in a moment: `/ops access review`");
+  if (state === "open" && clock.now() < until) return null;
+  return refuse("no-review", `The time to answer ${id} is over.`, `See the answers: \`/ops audit ${id}\``);
+}

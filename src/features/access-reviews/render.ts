@@ -1,0 +1,38 @@
+// The messages of an access review. They hold counts only: who has which access is for reviewers.
+
+import { notRead } from "../../changes/render/gaps.ts";
+import { type Campaign, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
+import { type Message, message, type Part, person, time } from "../../core/messages/message.ts";
+
+export function campaignSummary(campaign: Campaign): string {
+  const counts = [...Map.groupBy(campaign.items, ({ state }) => state)]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .map(([state, all]) => `${all.length} ${state}`);
+  const stands = { gathering: "begins", open: "is open", closing: "waits for revocations", over: "is over" }[
+    campaign.state
+  ];
+  return `Access review ${campaign.id} of ${campaignPlace(campaign)} ${stands}: ${counts.join(", ") || "no items"}.`;
+}
+
+export function campaignMessage(campaign: Campaign, says = campaignSummary(campaign)): Message {
+  const asking: Part[] = [
+    {
+      kind: "text",
+      text: [
+        person(campaign.by.userId),
+        ` asks ${campaign.reviewers} to answer by `,
+        time(campaign.until),
+        `. ${withoutAnswer(campaign)}`,
+      ],
+    },
+    {
+      kind: "buttons",
+      buttons: [{ action: "run-command", label: "Review", style: "primary", value: "access review" }],
+    },
+  ];
+  return message(says, [
+    { kind: "text", icon: "info", text: [says] },
+    ...notRead(campaign.gaps),
+    ...(campaign.state === "open" ? asking : []),
+  ]);
+}

@@ -1,0 +1,101 @@
+// The steps of an access review. Each is stored in one transaction with its records, jobs and messages.
+import { type Campaign, type CampaignItem, type CampaignTerms, isRevoking, needsAnswer } from "../../core/records/campaign.ts";
+import { noRequest } from "../../core/ids.ts";
+import type { Json, JsonObject } from "../../core/json/json.ts";
+import { type Person, refOf } from "../../core/person.ts";
+import type { CampaignAnswer } from "./model/port.ts";
+import type { Store, Tx } from "../../core/ports/store.ts";
+import type { Request } from "../../core/records/request.ts";
+import { redactJson } from "../../core/secrets/secrets.ts";
+import { append } from "../../dispatch/append.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { postTo } from "../incidents/record/store-step.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { campaignMessage, campaignSummary } from "./render.ts";
+
+export async function storedCampaign({ settings }: Pick<Store, "settings">): Promise<Campaign | null> {
+  return (await settings.get("campaign")) as unknown as Campaign | null;
+}
+
+const put = (tx: Tx, campaign: Campaign): Promise<void> => tx.settings.set("campaign", campaign as unknown as Json);
+
+/** Runs in the transaction that stores the approved terms. */
+export async function beginCampaign({ clock }: Deps, tx: Tx, request: Request, approved: Json): Promise<void> {
+  const terms = approved as unknown as CampaignTerms;
+  const from = clock.now();
+  await put(tx, {
+    ...terms,
+    request: request.id,
+    by: request.requester,
+    channelId: request.card.channelId,
+    from,
+    state: "gathering",
+    items: [],
+    gaps: [],
+    remindedAt: 0,
+  });
+  await tx.jobs.put({ id: `campaign:${terms.id}`, kind: "campaign", request: request.id, dueAt: from });
+}
+
+export const withItem = (campaign: Campaign, item: CampaignItem): Campaign => ({
+  ...campaign,
+  items: campaign.items.map((one) => (one.id === item.id ? item : one)),
+});
+
+/** Ends it when nothing is left to wait for. */
+export async function storeCampaign(deps: Deps, tx: Tx, campaign: Campaign): Promise<void> {
+  const { state, items } = campaign;
+  if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))
+    return endCampaign(deps, tx, campaign, null);
+  await put(tx, campaign);
+  await show(tx, campaign);
+}
+
+export async function endCampaign(deps: Deps, tx: Tx, campaign: Campaign, actor: Person | null): Promise<void> {
+  const over: Campaign = { ...campaign, state: "over" };
+  for (const item of over.items) await recordItem(tx, item);
+  const says = `${campaignSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
+  await append(tx, plainEvent("campaign.ended", { actor, details: { campaign: over.id, says } }), deps.channels.audit);
+  await show(tx, over);
+  await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, campaignMessage(over, says)));
+  await put(tx, { ...over, items: [] });
+}
+
+function show(tx: Tx, campaign: Campaign): Promise<void> {
+  return tx.outbox.put({
+    ...postTo(campaign.channelId, `campaign:${campaign.id}`, campaignMessage(campaign)),
+    living: true,
+  });
+}
+
+export const campaignOf = (item: string): string => item.split("-", 2).join("-");
+
+function detailsOf({ id, what, state, answer, request, says }: CampaignItem): JsonObject {
+  return redactJson({
+    ...{ campaign: campaignOf(id), item: id, what, state },
+    ...(answer && { choice: answer.choice, reviewer: answer.by?.userId ?? null, reason: answer.reason }),
+    ...(request && { revocation: request }),
+    ...(says && { says }),
+  });
+}
+
+export async function recordItem(tx: Tx, item: CampaignItem): Promise<void> {
+  const outcome = item.state === "not revoked" ? "failed" : "ok";
+  await tx.audit.append(plainEvent("campaign.item", { actor: null, outcome, details: detailsOf(item) }));
+}
+
+/** `by` is null at the deadline. */
+export async function decideItem(
+  deps: Deps,
+  tx: Tx,
+  { id, what, access }: CampaignItem,
+  said: Omit<CampaignAnswer, "by"> & { readonly by: Person | null },
+): Promise<CampaignItem> {
+  const at = deps.clock.now();
+  const state = said.choice === "keep" ? "kept" : "revocation not confirmed";
+  const item: CampaignItem = { id, what, access, state, answer: { ...said, by: said.by && refOf(said.by), at } };
+  await append(tx, plainEvent("campaign.decided", { actor: said.by, details: detailsOf(item) }), deps.channels.audit);
+  if (isRevoking(item))
+    await tx.jobs.put({ id: `campaign:${id}:${at}`, kind: "campaign", request: noRequest, dueAt: at });
+  return item;
+}

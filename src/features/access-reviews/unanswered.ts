@@ -1,0 +1,103 @@
+// Revokes what nobody has answered by the deadline. The review's requester must be allowed to, but the bot does not act as them.
+import { mayEnd } from "../access/model/may-end.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import type { Campaign, CampaignItem } from "../../core/records/campaign.ts";
+import { newRequestId, type RequestId } from "../../core/ids.ts";
+import { exactName, type Locator } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { mayCountersign } from "../access/port.ts";
+import { changeGrant, noSuchGrant } from "../access/store-grant.ts";
+import { decideNow } from "../../dispatch/decide/decide-now.ts";
+import { denied } from "../../dispatch/decide/denied.ts";
+import { withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { questionAbout, questionOfRead } from "../../dispatch/plan/question.ts";
+import { invokeStep, planStep } from "../runbooks/plan-step.ts";
+import { ask } from "../../dispatch/request/ask.ts";
+
+interface Unanswered {
+  readonly handling: Handling;
+  readonly campaign: Campaign;
+  readonly item: CampaignItem;
+}
+
+const reasonOf = ({ id }: CampaignItem): string => `access review ${id}: nobody answered in time`;
+
+/** The bot ends it by itself, as it ends a grant that expires. */
+export async function endUnanswered(
+  { handling, campaign, item }: Unanswered,
+  person: Person,
+  id: RequestId,
+): Promise<Refusal | null> {
+  const { deps } = handling;
+  const now = deps.clock.now();
+  const grant = await deps.store.grants.get(id);
+  if (grant === null) return noSuchGrant(id);
+  const command = { verb: "revoke", typed: { grant: id }, cluster: null, namespace: null };
+  const found = await invokeStep(handling, command, { person, requestedAt: now, channelId: campaign.channelId });
+  if (isRefusal(found)) return found;
+  const decision = await decideNow(deps, questionOfRead(deps.clusters, found.invoked, { person, now, dryRun: false }));
+  if (isRefusal(decision)) return decision;
+  if (decision.kind === "deny") return denied(decision, command);
+  const refusal = mayEnd(
+    grant,
+    "revoked",
+    { person, isApprover: await mayCountersign(deps, id, person) },
+    deps.inForce().access,
+  );
+  // Its own words name the holder, and the grant may be private.
+  if (refusal !== null)
+    return {
+      ...refusal,
+      message: `${person.name} may not end ${id}.`,
+      hint: `An access admin can: \`/ops revoke ${id}\``,
+    };
+  const ending = await changeGrant(deps, id, { kind: "end", how: "revoked", by: null, reason: reasonOf(item) });
+  return isRefusal(ending) && ending.code !== "already-so" ? ending : null;
+}
+
+/** `person` runs as the account. The votes for the review do not count for the deletion. */
+export async function deleteUnanswered(
+  { handling, campaign, item }: Unanswered,
+  person: Person,
+  binding: Locator,
+): Promise<Refusal | null> {
+  const { deps } = handling;
+  const [now, reason, { channelId }] = [deps.clock.now(), reasonOf(item), campaign];
+  const asking = { person, requestedAt: now, channelId, requestId: newRequestId(deps.random), reason };
+  const command = { verb: "delete", typed: { target: exactName(binding) }, cluster: null, namespace: null };
+  const found = await invokeStep(handling, command, asking);
+  if (isRefusal(found)) return found;
+  const { invoked } = found;
+  const digestKey = Buffer.from(deps.random(32)).toString("base64url");
+  const plan = await planStep(deps, found, { asking, digestKey });
+  if (isRefusal(plan)) return plan;
+  const { runsAs: _, ...requester } = person;
+  const cluster = clusterOf(handling.portsFor(requester, invoked.action).clusters, binding.cluster);
+  if (isRefusal(cluster)) return cluster;
+  for (const { call } of objectChanges(plan.changes)) {
+    const lacking = await cluster.mayWrite(call);
+    if (lacking !== null) return lacking;
+  }
+  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await withIncidents(deps, about, undefined);
+  if (isRefusal(question)) return question;
+  const decision = await decideNow(deps, question);
+  if (isRefusal(decision)) return decision;
+  if (decision.kind === "deny") return denied(decision, command);
+  const deliveryKey = `campaign:${item.id}:unanswered`;
+  const account = deps.inForce().schedules?.account ?? "";
+  const asked = await ask(deps, {
+    ...{ invoked, plan, question, decision, asking, reason, digestKey, deliveryKey },
+    authors: [],
+    askedIn: { channelId, ts: null },
+    step: {
+      under: { request: campaign.request, met: null, step: item.id, account, why: "No reviewer answered in time." },
+      claim: (tx) => isFirst(tx, deliveryKey, deps.clock),
+    },
+  });
+  return isRefusal(asked) ? asked : null;
+}

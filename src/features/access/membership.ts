@@ -1,0 +1,34 @@
+// A membership in another system as an effect there: whether it is so may be another grant's doing, and its to end.
+import type { HeldMembership } from "../../core/records/access.ts";
+import type { RequestId } from "../../core/ids.ts";
+import type { Becoming } from "../../core/records/membership.ts";
+import type { AccessTarget } from "../../core/ports/access-targets.ts";
+import type { Effect } from "../../core/ports/effects.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { othersOf } from "./overlap.ts";
+
+/** Adding a member or taking one away means the same twice: after looking, what is surely not done may be sent again. */
+export function membershipEffect(
+  deps: Pick<Deps, "store">,
+  target: AccessTarget,
+  { id, change }: { readonly id: RequestId; readonly change: HeldMembership & Becoming },
+): Effect {
+  const { member, role, before, after } = change;
+  const others = () => othersOf(deps, { id, membership: change });
+  return {
+    again: "if-undone",
+    // A grant that is ending may have sent its removal before this execution began; it sends none while this one lasts.
+    isMoving: async () => (await others()).some(({ stands }) => stands === "ending"),
+    async look() {
+      const now = await target.observe(member, role);
+      if (isRefusal(now)) return now;
+      if (now.isMember !== after) return now.isMember === before ? "undone" : "other";
+      // One that is being made may still fail, and take it away again.
+      const other = after ? (await others()).find(({ stands }) => stands !== "being-made") : undefined;
+      if (other !== undefined) return { stays: `${other.id} has given it` };
+      return before === after ? "stays" : "done";
+    },
+    send: (deadlineMs) => (after ? target.add(member, role, deadlineMs) : target.remove(member, role, deadlineMs)),
+  };
+}

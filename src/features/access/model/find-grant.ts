@@ -1,0 +1,24 @@
+// Grants by id, as typed: or a refusal that says how to find one.
+import type { Grant } from "../../../core/records/access.ts";
+import { parseRequestId, type RequestId } from "../../../core/ids.ts";
+import type { Grants } from "../../../core/ports/grants.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+
+export const grantWords = { usage: "GRANT", summary: "the grant's id, such as r-4k7m2qx" };
+
+export function readGrantId(text: string): RequestId | Refusal {
+  const hint = "Ids look like r-4k7m2qx. List them: `/ops grants`";
+  return parseRequestId(text) ?? refuse("bad-argument", `“${text}” is not the id of a grant.`, hint);
+}
+
+export async function findGrant(grants: Grants, id: RequestId): Promise<Grant | Refusal> {
+  const found = await grants.get(id);
+  return found ?? refuse("no-such-grant", `There is no grant ${id}.`, "List them: `/ops grants`");
+}
+
+/** How its holder gets the same access once more. */
+export function grantAgain({ role, objects }: Grant): string {
+  const own = objects.at(-1);
+  const where = own === undefined ? "" : ` on ${own.cluster}:${own.namespace === null ? "" : `${own.namespace}/`}`;
+  return `For new access: \`/ops grant me ${role}${where} for 1h\``;
+}

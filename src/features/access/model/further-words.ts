@@ -1,0 +1,48 @@
+// What `can-i` takes besides a verb and its target: the words of a grant, a longer one or a delegation.
+import { optionalWord, said } from "../../../core/verbs/params.ts";
+import type { Wondered } from "../../../core/ports/requests.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { readPerson } from "./grantee.ts";
+
+export const furtherParams = {
+  person: optionalWord({ usage: "PERSON", summary: "for grant and delegate: @somebody, or me" }),
+  role: optionalWord({ usage: "ROLE", summary: "for grant: the role" }),
+  for: said("for", optionalWord({ usage: "DURATION", summary: "for grant: how long" })),
+};
+
+type Word = "person" | "role" | "for" | "as";
+type Given = Readonly<Partial<Record<Word, string | undefined>>>;
+
+/** By the names that the verbs themselves have for them. */
+const taken: Readonly<Record<string, Readonly<Partial<Record<Word, string>>>>> = Object.assign(
+  Object.create(null) as Record<string, never>,
+  {
+    grant: { person: "person", role: "role", for: "for", as: "as" },
+    extend: { for: "for" },
+    delegate: { person: "to" },
+  },
+);
+
+export function furtherArgs(verb: string, given: Given): Pick<Wondered, "args" | "gains"> | Refusal {
+  const args: Record<string, string> = {};
+  for (const word of ["person", "role", "for", "as"] as const) {
+    const text = given[word];
+    if (text === undefined) continue;
+    const name = taken[verb]?.[word];
+    if (name === undefined)
+      return refuse(
+        "too-many-words",
+        `can-i ${verb} does not take “${text}”.`,
+        `Type \`/ops can-i ${verb.replaceAll(" ", "-")} TARGET\``,
+      );
+    args[name] = text;
+  }
+  const person = given.person === undefined ? "me" : readPerson(given.person);
+  return isRefusal(person) ? person : { args, gains: person === "me" ? null : person };
+}
+
+/** `grant @somebody ROLE` and `delegate @somebody` name no place: their first word is no target. */
+export function isPersonFirst(verb: string | undefined, first: string | undefined): boolean {
+  const name = verb?.toLowerCase() ?? "";
+  return taken[name]?.person !== undefined && first !== undefined && !isRefusal(readPerson(first));
+}

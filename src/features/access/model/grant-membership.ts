@@ -1,0 +1,92 @@
+// A role of another system for a time: somebody becomes a member there, and is taken out again at the end.
+import type { Grant, HeldMembership, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
+import { membershipChange } from "../../../core/records/membership.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Member, Membership } from "../../../core/ports/access-targets.ts";
+import type { Grants } from "../../../core/ports/grants.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { DraftParts } from "../../../changes/drafts/change.ts";
+import { type For, plannedFor, startText } from "./grant-draft.ts";
+import { type HeldForATime, heldUntil, isSameMembership } from "./grant-overlap.ts";
+
+export interface MembershipFacts {
+  readonly kind: "membership";
+  readonly role: RoleConfig;
+  readonly target: { readonly name: string; readonly title: string };
+  readonly of: string;
+  readonly member: Member;
+  readonly now: Membership;
+  /** Grants that give the same membership for a time. */
+  readonly running: readonly Grant[];
+  readonly lasting: readonly Grant[];
+  readonly grantee: Person;
+  readonly notBefore: number | null;
+}
+
+const readBackWithinMs = 2 * 60_000;
+
+export async function observeMembership(
+  grants: Grants,
+  role: RoleConfig,
+  whom: { readonly grantee: Person; readonly notBefore: number | null; readonly held: HeldForATime },
+): Promise<MembershipFacts | Refusal> {
+  if (role.bound.kind !== "membership") throw new Error(`${role.name} is a role of a cluster`);
+  const { target: name, name: of } = role.bound;
+  const target = grants.targets.get(name);
+  if (target === null)
+    return refuse(
+      "target-unreachable",
+      `The system “${name}” of role ${role.name} is not configured.`,
+      "The bot's admin must add it to the configuration.",
+    );
+  const member = await target.memberOf(whom.grantee);
+  if (isRefusal(member)) return member;
+  const now = await target.observe(member, of);
+  if (isRefusal(now)) return now;
+  const isThis = ({ membership }: Grant) => isSameMembership(membership, { target: name, role: of, member });
+  const { held, ...rest } = whom;
+  const [running, lasting] = [held.running.filter(isThis), held.lasting.filter(isThis)];
+  return {
+    kind: "membership",
+    role,
+    target: { name, title: target.title },
+    of,
+    member,
+    now,
+    running,
+    lasting,
+    ...rest,
+  };
+}
+
+export function membershipDraft(facts: MembershipFacts, wanted: For): DraftParts | Refusal {
+  const { role, target, of, member, now, running, lasting, grantee, notBefore } = facts;
+  const says = `${grantee.name} is a member of ${of} on ${target.name} already`;
+  const [longer] = lasting;
+  if (now.isMember && longer !== undefined) return heldUntil(says, longer);
+  // By another grant, which ends before this one: then it is this one's to keep.
+  if (now.isMember && (running.length === 0 || now.otherwise !== ""))
+    return refuse("already-so", `${says}.`, "No access is needed.");
+  const { lengthMs, asking, beneficiary } = wanted;
+  const id = plannedFor(asking);
+  const where = target.title;
+  const held: HeldMembership = { target: target.name, role: of, member };
+  const access: PlannedAccess = {
+    ...{ kind: "grant", grant: id, role: role.name, beneficiary, credential: "membership", where, lengthMs },
+    ...{ rules: [], gains: [`membership of ${of}`], probe: null },
+  };
+  return {
+    title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${durationText(lengthMs)}${startText(notBefore)}`,
+    changes: [membershipChange(held, { before: false, after: true })],
+    goals: [{ kind: "effect", change: 0 }],
+    undo: { kind: "none", because: `it ends by itself. To end it earlier: \`/ops revoke ${id}\`` },
+    notes: [
+      `${role.title}. The time counts from when the access starts.`,
+      "Only this bot ends it: the other system has no expiry of its own.",
+    ],
+    verifyWithinMs: readBackWithinMs,
+    access,
+    ...(notBefore === null ? {} : { notBefore }),
+  };
+}

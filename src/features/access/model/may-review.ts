@@ -1,0 +1,34 @@
+// Who may answer an item of an access review: a reviewer, and never about their own access.
+import type { Campaign, CampaignItem } from "../../../core/records/campaign.ts";
+import { isHuman, type Person } from "../../../core/person.ts";
+import type { ClusterNames } from "../../../core/ports/clusters.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+
+export function whyNoReviewer({ id, reviewers }: Campaign, person: Person): Refusal | null {
+  if (person.groups.includes(reviewers)) return null;
+  return refuse("not-eligible", `Only members of ${reviewers} review ${id}.`, "See your groups: `/ops whoami`");
+}
+
+/** Where the bot can't tell whether it is their own, it refuses too. */
+export function whyOwnAccess(
+  { id, access }: CampaignItem,
+  person: Person,
+  namesOf: (person: Person, cluster: string) => ClusterNames | null,
+): Refusal | null {
+  const own = refuse(
+    "own-request",
+    `You can't review ${id}: you hold or requested this access.`,
+    "Another reviewer must answer. See the rest: `/ops access review`",
+  );
+  if (access.kind === "grant") return access.humans.some((human) => isHuman(person, human)) ? own : null;
+  if (access.users.length + access.groups.length === 0) return null;
+  const { cluster } = access.object;
+  const names = person.isLapsed === true ? null : namesOf(person, cluster);
+  if (names === null)
+    return refuse(
+      "not-linked",
+      `The bot doesn't know who you are on ${cluster}, so ${id} may be your own access.`,
+      "Sign in: `/ops login`",
+    );
+  return access.users.includes(names.user) || names.groups.some((group) => access.groups.includes(group)) ? own : null;
+}

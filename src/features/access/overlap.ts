@@ -1,0 +1,44 @@
+// Several grants that give somebody the same: it stays as long as one of them lasts.
+import { isSameMembership } from "./model/grant-overlap.ts";
+import type { Grant, HeldMembership } from "../../core/records/access.ts";
+import type { RequestId } from "../../core/ids.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+
+const most = 10_000;
+
+export interface Other {
+  readonly id: RequestId;
+  /** `being-made`: it may have found the membership there, and may still fail. */
+  readonly stands: "given" | "being-made" | "ending";
+}
+
+/** Other grants of the same membership that have begun and are not over. */
+export async function othersOf(
+  { store }: Pick<Deps, "store">,
+  of: { readonly id: RequestId; readonly membership: HeldMembership },
+): Promise<readonly Other[]> {
+  const open = await store.grants.list({ states: ["planned", "active", "ending"], limit: most });
+  const others: Other[] = [];
+  for (const { id, state, membership } of open) {
+    if (id === of.id || !isSameMembership(membership, of.membership)) continue;
+    const request = state === "planned" ? await store.requests.get(id) : null;
+    if (state === "ending") others.push({ id, stands: "ending" });
+    if (state === "active" || request?.state === "verifying") others.push({ id, stands: "given" });
+    if (request?.state === "executing") others.push({ id, stands: "being-made" });
+  }
+  return others;
+}
+
+/** The same role at the same place, by the holder's own credentials, for longer: its holder will notice no end of this one. */
+export async function isOutlived({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
+  const { role, where, credential, beneficiary } = grant;
+  if (credential === "token") return false;
+  const held = await store.grants.list({ states: ["active"], beneficiaryUserId: beneficiary.userId, limit: most });
+  return held.some(
+    (one) =>
+      one.role === role &&
+      one.where === where &&
+      one.credential === credential &&
+      (one.endsAt ?? 0) > (grant.endsAt ?? 0),
+  );
+}

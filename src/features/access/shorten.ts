@@ -1,0 +1,95 @@
+// An approver lets a grant be shorter: the request is planned anew for less, and everybody votes on that.
+
+import { standingOf } from "../../approvals/lifecycle/events.ts";
+import { againWords, detailsOf, endWords } from "../../approvals/lifecycle/words.ts";
+import { mayVote } from "../../approvals/quorum/may-vote.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { newNonce, type RequestId } from "../../core/ids.ts";
+import { durationText, durationWord } from "../../core/verbs/params.ts";
+import type { Person } from "../../core/person.ts";
+import type { Invocation } from "../../core/records/plan.ts";
+import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { actAs, askingOf, type Executing } from "../../dispatch/execute/executing.ts";
+import { invokeAgain } from "../../dispatch/parse/invoke.ts";
+import { planChanges } from "../../dispatch/plan/drift.ts";
+import { prepare } from "../../dispatch/plan/prepare.ts";
+import { questionAbout } from "../../dispatch/plan/question.ts";
+import { transition } from "../../dispatch/request/transition.ts";
+
+export interface Shorter {
+  readonly id: RequestId;
+  readonly by: Person;
+  readonly lengthMs: number;
+}
+
+export async function shortenGrant(executing: Executing, shorter: Shorter): Promise<Request | Refusal> {
+  const { deps } = executing;
+  const request = await deps.store.requests.get(shorter.id);
+  if (request === null)
+    return refuse("no-such-request", `There is no request ${shorter.id}.`, "Open requests: `/ops approvals`");
+  const refusal = mayNot(request, shorter, deps.clock.now());
+  if (refusal !== null) return refusal;
+  const invocation: Invocation = {
+    ...request.invocation,
+    args: { ...request.invocation.args, for: durationWord(shorter.lengthMs) },
+  };
+  const action = deps.verbs.get(invocation.verb);
+  if (action === undefined)
+    return refuse("no-such-verb", `The command “${invocation.verb}” no longer exists.`, againWords(request));
+  const acting = await actAs(executing, request);
+  if (isRefusal(acting)) return acting;
+  const { requester } = acting;
+  if (isRefusal(requester)) return requester;
+  const invoked = await invokeAgain(acting.clusters, action, invocation);
+  if (isRefusal(invoked)) return invoked;
+  const asking = askingOf(request, requester);
+  const { digestKey } = request;
+  const ports = executing.portsFor(requester, action);
+  const plan = await prepare(deps, ports, { action, args: invoked.args, asking, digestKey });
+  if (isRefusal(plan)) return plan;
+  const asked = { person: requester, now: deps.clock.now(), dryRun: false };
+  const question = await withIncidents(deps, await questionAbout(deps, invoked, plan, asked), requestedIn(request));
+  if (isRefusal(question)) return question;
+  const decision = decidePolicy(deps.policy(), question);
+  if (decision.kind === "deny") return refuse(decision.code, decision.reason, `See why: \`/ops why ${request.id}\``);
+  return transition(deps, request.id, {
+    kind: "replanned",
+    plan,
+    requirement: decision.kind === "approvals" ? decision.requirement : null,
+    rules: decision.rules,
+    policyDigest: decision.policy,
+    nonce: newNonce(deps.random),
+    changed: planChanges(request.plan, plan),
+    narrowed: { invocation, by: shorter.by },
+  });
+}
+
+/** Whoever may countersign it may let it be less; nobody may make it more. */
+function mayNot(request: Request, { by, lengthMs }: Shorter, now: number): Refusal | null {
+  const { access } = request.plan;
+  if (access === undefined || access.kind !== "grant")
+    return refuse("wrong-kind", `${request.id} gives no access, so it can't be shortened.`, detailsOf(request));
+  if (isOver(request))
+    return refuse("request-over", `${request.id} has already ended: ${endWords(request)}.`, detailsOf(request));
+  if (request.state !== "pending" && request.state !== "planned")
+    return refuse(
+      "execution-started",
+      `${request.id} is already approved, so it can't be shortened.`,
+      `To end it early: \`/ops revoke ${request.id}\``,
+    );
+  const standings = new Map([[by.human, standingOf(by)]]);
+  const refusal = mayVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, standings });
+  if (refusal !== null) return refusal;
+  if (lengthMs < access.lengthMs) return null;
+  const asked = durationText(access.lengthMs);
+  return mendedBy(
+    [{ to: "DURATION" }],
+    refuse(
+      "too-long",
+      `${request.id} is for ${asked}, and ${durationText(lengthMs)} is not shorter.`,
+      `Name a time shorter than ${asked}.`,
+    ),
+  );
+}

@@ -1,0 +1,55 @@
+// Whose agent calls, and whether it may call now.
+import { type AgentScope, type AgentsConfig, agentOf, agentsOff } from "../../core/records/agent.ts";
+import type { Person, Subject } from "../../core/person.ts";
+import type { AgentCall } from "../../core/ports/agents.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { type PersonRate, personRate } from "../../dispatch/rate.ts";
+
+/** The member id of the Slack account that is linked with a sign-in; null for none. */
+export type AccountOf = (subject: Subject) => string | null;
+
+/** The person with their agent, where the token has one of these scopes. Each call counts. */
+export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;
+
+export function admitting(deps: Deps, accountOf: AccountOf): Admit {
+  const take = callRates();
+  return async ({ bearer, ownName }, ...scopes) => {
+    const { agents } = deps.inForce();
+    if (agents === null) return agentsOff();
+    const limited = await take(agents.limits, `${bearer.subject.issuer}#${bearer.subject.subject}`, bearer.client);
+    if (limited !== null) return limited;
+    if (!scopes.some((scope) => bearer.scopes.includes(scope)))
+      return refuse(
+        "lacks-scope",
+        `The agent's token lacks the scope “${scopes[0]}”.`,
+        "Connect the agent again, and let it have that scope.",
+      );
+    const userId = accountOf(bearer.subject);
+    if (userId === null)
+      return refuse(
+        "not-linked",
+        "The person of this token has not signed in from Slack, so the bot does not know their groups.",
+        "They must type `/ops login` in Slack once. Then try again.",
+      );
+    const person = await deps.people.person(userId);
+    return isRefusal(person) ? person : { ...person, agent: agentOf(agents, bearer.client, ownName) };
+  };
+}
+
+/**
+ * Apart from what the person types, so that a looping agent never keeps its person from `halt agents`. An agent over its own limit
+ * uses up nothing of the person's other agents.
+ */
+function callRates() {
+  const rates = new Map<string, PersonRate>();
+  const rate = (whom: string, perMinute: number): PersonRate => {
+    const key = `${whom} ${perMinute}`;
+    const known = rates.get(key) ?? personRate("calls", perMinute, whom);
+    rates.set(key, known);
+    return known;
+  };
+  return async (limits: AgentsConfig["limits"], person: string, client: string): Promise<Refusal | null> =>
+    (await rate("each agent", limits.callsPerMinuteOfAgent).take(JSON.stringify([person, client]))) ??
+    (await rate("all agents of one person", limits.callsPerMinute).take(person));
+}

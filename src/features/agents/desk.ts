@@ -1,0 +1,60 @@
+// The door of agents: they read as their person and propose. Nothing here votes or executes.
+import { type AgentScope, agentReads } from "../../core/records/agent.ts";
+import type { Person } from "../../core/person.ts";
+import type { AgentCall, AgentDesk } from "../../core/ports/agents.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { guard } from "../../dispatch/guard.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import type { Parsed } from "../../dispatch/parse/parse.ts";
+import { personRate } from "../../dispatch/rate.ts";
+import { agentsHalted } from "../../dispatch/request/on-hold.ts";
+import { type AccountOf, admitting } from "./admit.ts";
+import { planOf, withdraw } from "./plans.ts";
+import { attemptsPerMinute, propose } from "./propose.ts";
+import { sayAs } from "./say.ts";
+
+export function agentDesk(handling: Handling, accountOf: AccountOf): AgentDesk {
+  const { deps } = handling;
+  const admit = admitting(deps, accountOf);
+  const attempts = personRate("proposals", attemptsPerMinute, "all agents of one person");
+  const as = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
+    guard(deps, async () => {
+      const person = await admit(call, ...scopes);
+      const answer = isRefusal(person) ? person : await work(person);
+      return isRefusal(answer) ? forAgent(answer) : answer;
+    });
+  // A halted agent still learns what became of its plans, and can withdraw them.
+  const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
+    as(call, [scope], async (person) => (await agentsHalted(deps.store)) ?? work(person));
+  return {
+    admit: (call, scope) => unlessHalted(call, scope, async () => null),
+    read: (call, command, manifest) =>
+      unlessHalted(call, "read", async (person) => {
+        const answer = await sayAs(handling, person, { command, manifest, taken: asRead });
+        return isRefusal(answer) ? answer : answer.message;
+      }),
+    propose: (call, proposal) =>
+      unlessHalted(call, "propose", async (person) => {
+        const found = await propose(handling, { person, attempts }, proposal);
+        if (isRefusal(found)) return found;
+        const plan = await planOf(handling, person, found.id);
+        return isRefusal(plan) || !found.isUncompared ? plan : { ...plan, isUncompared: true };
+      }),
+    plan: (call, id, wait) => as(call, ["read", "propose"], (person) => planOf(handling, person, id, wait)),
+    withdraw: (call, id, reason) => as(call, ["propose"], (person) => withdraw(handling, person, { id, reason })),
+  };
+}
+
+function asRead(parsed: Parsed): Parsed | Refusal {
+  const { name, kind, usableBy } = parsed.action;
+  if (kind === "read" && usableBy.includes("agents")) return { ...parsed, share: false };
+  return refuse("not-for-agents", `Agents can't read with ${name}.`, `They read with ${agentReads.join(", ")}.`);
+}
+
+/** The usual hint says that the credential has been in Slack. */
+function forAgent(refusal: Refusal): Refusal {
+  if (refusal.code !== "contains-credential") return refusal;
+  const hint =
+    "Nothing was done. Send it again without the credential, and tell your user to replace it: a model has seen it.";
+  return { ...refusal, hint };
+}

@@ -1,0 +1,32 @@
+// The body of a request to /mcp: JSON in UTF-8, within a limit, with a few messages at most.
+
+import { isUtf8 } from "node:buffer";
+import type { Json } from "../../../core/json/json.ts";
+import { readJson } from "../../../core/json/read-json.ts";
+import type { RequestBody } from "../../../core/http/request-body.ts";
+import type { WebResponse } from "../../../core/http/route.ts";
+import { rejection } from "./gate.ts";
+
+/** Only specification 2025-03-26 has batches. */
+const longestBatch = 10;
+
+/** A manifest's limit counts neither its indentation nor JSON's escapes. */
+export const bodyLimit = (manifestBytes: number): number => 2 * manifestBytes + 65_536;
+
+export async function readBody(sent: RequestBody, limit: number): Promise<{ json: Json } | WebResponse> {
+  const bytes = await sent.read();
+  if (bytes === "too-large") return rejection(413, `The request is larger than ${limit} bytes. Split the manifest.`);
+  if (bytes !== "busy") return messagesIn(bytes);
+  const busy = rejection(429, "Other large calls are under way. Send this one again in a few seconds.");
+  return { ...busy, headers: { ...busy.headers, "retry-after": "2" } };
+}
+
+function messagesIn(bytes: Buffer): { json: Json } | WebResponse {
+  const read = isUtf8(bytes) ? readJson(new TextDecoder().decode(bytes)) : null;
+  if (read?.kind === "over-limit")
+    return rejection(413, `The request ${read.problem}. Pass a manifest as one string.`, -32_600);
+  if (read?.kind !== "json") return rejection(400, "The body is not JSON in UTF-8.", -32_700);
+  if (Array.isArray(read.value) && read.value.length > longestBatch)
+    return rejection(400, `A batch may hold ${longestBatch} messages at most. Send them one by one.`, -32_600);
+  return { json: read.value };
+}

@@ -1,0 +1,81 @@
+// A call of a tool: its arguments are checked, and the desk is asked. Nothing else of the request is read.
+import type { CallToolResult } from "@modelcontextprotocol/server";
+import type { z } from "zod";
+import type { PlanView } from "../../../core/ports/agents.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Verbs } from "../../../dispatch/parse/parse.ts";
+import type { Asked } from "./kept-pages.ts";
+import { argumentName, readCommand } from "./read-command.ts";
+import { answerResult, askedOf, firstOfPlan, type Serving } from "./results.ts";
+import { scopeOfTool } from "./scopes.ts";
+import { planInputs, type ReadTool } from "./tools.ts";
+
+type Outcome = Promise<CallToolResult | Refusal>;
+
+export async function read(serving: Serving, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
+  const { action, keys, verbs } = tool;
+  const input = tool.input.safeParse(given);
+  if (!input.success) return counted(serving, action.name, wrongArguments(action.name, input.error));
+  const { cursor, ...args } = input.data;
+  const asked = askedOf(serving, action.name, args);
+  if (typeof cursor === "string") return furtherPage(serving, asked, cursor);
+  const document = keys.find((key) => action.params[key]?.place === "document");
+  const manifest = document === undefined ? null : args[argumentName(document)];
+  if (manifest === undefined)
+    return counted(
+      serving,
+      action.name,
+      refuse("missing-argument", "The manifest is missing.", "Pass it as manifest."),
+    );
+  const values = keys.flatMap((key) => {
+    const value = args[argumentName(key)];
+    return key === document || value === undefined || value === false ? [] : [[key, value === true ? "" : `${value}`]];
+  });
+  const command = readCommand(action, Object.fromEntries(values), verbs);
+  if (isRefusal(command)) return counted(serving, action.name, command);
+  const answer = await serving.desk.read(serving.call, command, manifest === null ? null : `${manifest}`);
+  return isRefusal(answer) ? answer : answerResult(serving, asked, answer);
+}
+
+export async function propose(serving: Serving, given: unknown): Promise<PlanView | Refusal> {
+  const input = planInputs.propose_change.safeParse(given);
+  if (!input.success) return counted(serving, "propose_change", wrongArguments("propose_change", input.error));
+  const { command, manifest = null, reason, idempotency_key: key = null } = input.data;
+  return serving.desk.propose(serving.call, { command, manifest, reason, key });
+}
+
+export async function getPlan(serving: Serving, given: unknown): Outcome {
+  const input = planInputs.get_plan.safeParse(given);
+  if (!input.success) return counted(serving, "get_plan", wrongArguments("get_plan", input.error));
+  const { plan_id, wait_seconds = 0, cursor } = input.data;
+  if (cursor !== undefined) return furtherPage(serving, askedOf(serving, "get_plan", { plan_id }), cursor);
+  const wait = wait_seconds === 0 ? undefined : { ms: wait_seconds * 1_000, signal: serving.signal };
+  const plan = await serving.desk.plan(serving.call, plan_id, wait);
+  return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
+}
+
+export async function withdraw(serving: Serving, given: unknown): Outcome {
+  const input = planInputs.withdraw_plan.safeParse(given);
+  if (!input.success) return counted(serving, "withdraw_plan", wrongArguments("withdraw_plan", input.error));
+  const plan = await serving.desk.withdraw(serving.call, input.data.plan_id, input.data.reason ?? null);
+  return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
+}
+
+/** The person may have lost their rights since the first page. */
+const furtherPage = (serving: Serving, asked: Asked, cursor: string): Outcome =>
+  counted(serving, asked.tool, serving.kept.page(asked, cursor));
+
+/** A call that the desk does not see counts against the limits all the same. */
+async function counted<T>({ desk, call }: Serving, tool: string, answer: T): Promise<T | Refusal> {
+  return (await desk.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
+}
+
+/** It names arguments and never repeats a value: that may be a credential. */
+function wrongArguments(tool: string, { issues }: z.ZodError): Refusal {
+  const hint = `The input schema of ${tool} lists its arguments. Leave out those that you don't need.`;
+  const unknown = issues.flatMap((issue) => (issue.code === "unrecognized_keys" ? issue.keys : []));
+  const names = unknown.slice(0, 5).map((name) => `“${name.slice(0, 24)}”`);
+  if (names.length > 0) return refuse("unknown-flag", `${tool} has no argument ${names.join(", ")}.`, hint);
+  const faults = issues.map(({ path, message }) => `${path.join(".")}: ${message}.`);
+  return refuse("bad-argument", `${tool} can't take these arguments. ${faults.join(" ")}`, hint);
+}

@@ -1,0 +1,151 @@
+// `/mcp` on the bot's listener: who may speak is decided here, before a body is read and before the SDK is loaded.
+
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { pipeline } from "node:stream/promises";
+import type { AgentScope } from "../../../core/records/agent.ts";
+import type { Bearer } from "../../../core/ports/agents.ts";
+import { type BodyBudget, bodyBudget, type RequestBody } from "../../../core/http/request-body.ts";
+import type { Answering, WebRequest, WebResponse } from "../../../core/http/route.ts";
+import { readBody } from "./body.ts";
+import { foreignRefusal, ownNameOf, rejection, sessionHeaders } from "./gate.ts";
+import type { Protocol, ProtocolSettings } from "./protocol.ts";
+import { scopeOf } from "./scopes.ts";
+
+export interface EndpointSettings extends ProtocolSettings {
+  /** `identity.baseUrl` while agents are let in, else null. Asked at each request. */
+  readonly baseUrl: () => string | null;
+  readonly maxBodyBytes: number;
+  readonly bearerOf: (headers: WebRequest["headers"], query: URLSearchParams) => Promise<Bearer | WebResponse>;
+  readonly lacksScope: (scope: AgentScope) => WebResponse;
+}
+
+export interface Endpoint {
+  readonly answer: Answering;
+  /** Takes no more calls, ends all waits, and gives the calls under way a few seconds to be answered. */
+  stop(): Promise<void>;
+}
+
+/** Of one person at one replica. Each may hold a body, or wait for a plan. */
+export const mostOpenRequests = 16;
+const answeredWithinMs = 5_000;
+/** The SDK takes a `Request`, which needs an address. Nothing is sent there. */
+const inProcess = "http://localhost/mcp";
+
+interface Door extends EndpointSettings {
+  readonly protocol: () => Promise<Protocol>;
+  /** One for the calls of all people. */
+  readonly bodyOf: BodyBudget;
+  readonly stopping: AbortSignal;
+  /** Requests that are not answered yet, each with its person. */
+  readonly open: Map<ServerResponse, string>;
+}
+
+export function mcpEndpoint(settings: EndpointSettings): Endpoint {
+  const stopping = new AbortController();
+  const underWay = new Set<Promise<void>>();
+  let loaded: Promise<Protocol> | null = null;
+  const protocol = (): Promise<Protocol> => {
+    loaded ??= import("./protocol.ts").then(({ openProtocol }) => openProtocol(settings));
+    return loaded;
+  };
+  const bodyOf = bodyBudget(settings.maxBodyBytes);
+  const door: Door = { ...settings, protocol, bodyOf, stopping: stopping.signal, open: new Map() };
+  return {
+    answer(request, response) {
+      if (!/^\/mcp\/?(\?|$)/.test(request.url ?? "")) return false;
+      const one = serve(door, request, response).finally(() => underWay.delete(one));
+      underWay.add(one);
+      return true;
+    },
+    async stop() {
+      stopping.abort();
+      if (underWay.size === 0) return;
+      const over = new AbortController();
+      await Promise.race([Promise.all(underWay), settings.clock.wait(answeredWithinMs, over.signal)]);
+      over.abort();
+    },
+  };
+}
+
+async function serve(door: Door, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const hungUp = new AbortController();
+  response.once("close", () => hungUp.abort());
+  const send = ({ status, headers, body }: WebResponse): void => {
+    request.resume();
+    response.writeHead(status, headers).end(body);
+  };
+  const sent = door.bodyOf(request);
+  try {
+    const refused = await answerOne(door, { request, response, sent, hungUp: hungUp.signal });
+    if (refused !== null) send(refused);
+  } catch (error) {
+    if (hungUp.signal.aborted || request.socket.destroyed) return;
+    door.log.error("an MCP request failed", { error: error instanceof Error ? error : undefined });
+    if (response.headersSent) response.destroy();
+    else send(rejection(500, "Internal error: see the bot's log.", -32_603));
+  } finally {
+    sent.release();
+    door.open.delete(response);
+  }
+}
+
+interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly sent: RequestBody;
+  readonly hungUp: AbortSignal;
+}
+
+/** null: it is answered. */
+async function answerOne(door: Door, { request, response, sent, hungUp }: Exchange): Promise<WebResponse | null> {
+  const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
+  const bearer = await admitted(door, headers, new URL(request.url ?? "", inProcess).searchParams);
+  if ("status" in bearer) return bearer;
+  if (request.method !== "POST")
+    return adding(
+      { allow: "POST" },
+      rejection(405, "Only POST is served: this server keeps no stream and no session."),
+    );
+  const person = JSON.stringify([bearer.subject.issuer, bearer.subject.subject]);
+  if ([...door.open.values()].filter((one) => one === person).length >= mostOpenRequests)
+    return adding(soon, rejection(429, `You have ${mostOpenRequests} calls under way. Wait until one is answered.`));
+  door.open.set(response, person);
+  const body = await readBody(sent, door.maxBodyBytes);
+  if ("status" in body) return body;
+  const needed = (Array.isArray(body.json) ? body.json : [body.json]).map(scopeOf);
+  const missing = needed.find((scope) => scope !== null && !bearer.scopes.includes(scope)) ?? null;
+  if (missing !== null) return door.lacksScope(missing);
+  const forSdk = [...headers].filter(([name]) => /^(accept|content-type|mcp-.*)$/.test(name));
+  const answer = await (await door.protocol())({
+    request: new Request(inProcess, { method: "POST", headers: forSdk, signal: hungUp }),
+    body: body.json,
+    call: { bearer, ownName: ownNameOf(headers, body.json) },
+    signal: AbortSignal.any([hungUp, door.stopping]),
+  });
+  const session = answer.ok ? sessionHeaders(body.json, door.newId) : {};
+  response.writeHead(answer.status, { ...Object.fromEntries(answer.headers), ...session, "cache-control": "no-store" });
+  await pipeline(answer.body ?? [], response);
+  return null;
+}
+
+async function admitted(
+  door: Door,
+  headers: WebRequest["headers"],
+  query: URLSearchParams,
+): Promise<Bearer | WebResponse> {
+  const baseUrl = door.baseUrl();
+  if (baseUrl === null)
+    return rejection(
+      404,
+      "Agents are not let in: the configuration in force has no section “agents”. Ask the bot's admin.",
+    );
+  if (door.stopping.aborted) return adding(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
+  return foreignRefusal(headers, baseUrl) ?? door.bearerOf(headers, query);
+}
+
+const soon = { "retry-after": "2" };
+
+const adding = (headers: WebResponse["headers"], to: WebResponse): WebResponse => ({
+  ...to,
+  headers: { ...to.headers, ...headers },
+});

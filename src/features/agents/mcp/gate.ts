@@ -1,0 +1,60 @@
+// What is decided about a request to /mcp from its headers alone: where it comes from, and what its client is called.
+import { isIP } from "node:net";
+import { type Json, textAt } from "../../../core/json/json.ts";
+import type { Bearer } from "../../../core/ports/agents.ts";
+import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
+
+type Headers = WebRequest["headers"];
+
+/** As JSON-RPC, since clients show its message. */
+export function rejection(status: number, message: string, code = -32_000): WebResponse {
+  const body = JSON.stringify({ jsonrpc: "2.0", id: null, error: { code, message } });
+  return { status, headers: { "content-type": "application/json" }, body };
+}
+
+/** One agent: a client with the token of a person. */
+export const ownerOf = ({ subject, client }: Bearer): string =>
+  JSON.stringify([subject.issuer, subject.subject, client]);
+
+const isLoopback = (name: string | undefined): boolean => ["localhost", "127.0.0.1", "[::1]"].includes(name ?? "");
+
+/**
+ * Against DNS rebinding (specification, Streamable HTTP, "Security"). A page that does it has its own name in `Host` and in
+ * `Origin`. A bare address is no such name, and proxies send it. A page can set `X-Forwarded-Host`, but never `Origin`.
+ */
+export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse | null {
+  const own = new URL(baseUrl);
+  const origin = headers.get("origin");
+  const isLocal = isLoopback(own.hostname) && isLoopback(URL.parse(origin ?? "")?.hostname);
+  if (origin !== undefined && origin !== own.origin && !isLocal)
+    return rejection(403, "Pages of other sites can't call this server: Origin must be that of identity.baseUrl.");
+  const host = nameIn(headers.get("host"));
+  const isOwn = [host, nameIn(headers.get("x-forwarded-host")?.split(",")[0])].includes(own.hostname);
+  if (isOwn || isLoopback(host) || isIP(host.replace(/^\[(.*)\]$/, "$1")) !== 0) return null;
+  return rejection(403, "Host is not that of identity.baseUrl. A proxy must pass Host on, or set X-Forwarded-Host.");
+}
+
+const nameIn = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostname ?? "";
+
+const longestName = 64;
+
+/** Only for showing: the client that rules and limits go by is the token's. */
+export function ownNameOf(headers: Headers, body: Json): string | null {
+  const [, inSession = ""] = (headers.get("mcp-session-id") ?? "").split(".");
+  const names = [
+    textAt(body, "params", "_meta", "io.modelcontextprotocol/clientInfo", "name"),
+    headers.get("x-countersign-client") ?? "",
+    Buffer.from(inSession, "base64url").toString(),
+  ];
+  return names.find((name) => name !== "")?.slice(0, longestName) ?? null;
+}
+
+/**
+ * A client of 2025 says its name once, in `initialize`, and sends the session's id with every later request. So the id carries the
+ * name, to any replica. It gives no right, and nothing is stored under it.
+ */
+export function sessionHeaders(body: Json, newId: () => string): Readonly<Record<string, string>> {
+  if (textAt(body, "method") !== "initialize") return {};
+  const name = textAt(body, "params", "clientInfo", "name").slice(0, longestName);
+  return { "mcp-session-id": `${newId()}.${Buffer.from(name).toString("base64url")}` };
+}

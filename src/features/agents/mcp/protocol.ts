@@ -1,0 +1,111 @@
+// MCP itself, by its SDK: a server for each request, of specification 2026-07-28 or of the older ones. Loaded with the first call.
+import {
+  type CallToolResult,
+  createMcpHandler,
+  McpServer,
+  PROTOCOL_VERSION_META_KEY,
+  ProtocolError,
+  ProtocolErrorCode,
+  type ServerContext,
+  type Tool,
+} from "@modelcontextprotocol/server";
+import { declaresTasksExtension } from "@modelcontextprotocol/server/ext/tasks";
+import { at, type Json, textAt } from "../../../core/json/json.ts";
+import type { AgentCall, AgentDesk } from "../../../core/ports/agents.ts";
+import type { Clock } from "../../../core/ports/clock.ts";
+import type { Log } from "../../../core/ports/log.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Verbs } from "../../../dispatch/parse/parse.ts";
+import { getPlan, propose, read, withdraw } from "./calls.ts";
+import { keptPages } from "./kept-pages.ts";
+import { firstOfPlan, refusalResult, type Serving } from "./results.ts";
+import { type PlanTasks, planTasks } from "./tasks.ts";
+import { instructions, listedTools, type ReadTool, readTools } from "./tools.ts";
+
+export interface ProtocolSettings {
+  readonly desk: AgentDesk;
+  readonly verbs: Verbs;
+  readonly version: string;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Letters and digits that nobody can guess. */
+  readonly newId: () => string;
+}
+
+/** A request whose token was checked and whose body was read. */
+export interface Admitted {
+  readonly request: Request;
+  readonly body: Json;
+  readonly call: AgentCall;
+  /** Ends a wait, and not the answer. */
+  readonly signal: AbortSignal;
+}
+
+export type Protocol = (admitted: Admitted) => Promise<Response>;
+
+interface Offered extends ProtocolSettings {
+  readonly reads: ReadonlyMap<string, ReadTool>;
+  readonly listed: readonly Tool[];
+}
+
+export function openProtocol(settings: ProtocolSettings): Protocol {
+  const { desk, verbs, newId, log } = settings;
+  const reads = readTools(verbs);
+  const offered = { ...settings, reads, listed: listedTools(verbs, reads) };
+  const kept = keptPages(settings);
+  // The SDK's words repeat what the client sent, so they stay out of the log.
+  const onerror = ({ name }: Error): void => log.debug("an MCP request was rejected", { kind: name });
+  return ({ request, body, call, signal }) => {
+    // Only 2026-07-28 has this method. Over stdio no header says so, and a request without its `_meta` would get "not found".
+    if (
+      textAt(body, "method") === "server/discover" &&
+      at(body, "params", "_meta", PROTOCOL_VERSION_META_KEY) === undefined
+    )
+      request.headers.set("mcp-protocol-version", "2026-07-28");
+    const handler = createMcpHandler(() => serverFor(offered, { desk, call, kept, newId, signal }), { onerror });
+    return handler.fetch(request, { parsedBody: body });
+  };
+}
+
+function serverFor(offered: Offered, serving: Serving): McpServer {
+  const tasks = planTasks(serving);
+  const about = { name: "countersign", title: "Countersign", version: offered.version };
+  const mcp = new McpServer(about, { instructions, extensions: [tasks.extension] });
+  // The list never changes, so a client that listens for changes is answered at once and no stream stays open.
+  mcp.server.registerCapabilities({ tools: { listChanged: false } });
+  mcp.server.setRequestHandler("tools/list", () => ({ tools: [...offered.listed] }));
+  mcp.server.setRequestHandler("tools/call", async ({ params: { name, arguments: given = {} } }, context) => {
+    // Models in strict mode must name every argument, and send null for those that they leave out.
+    const args = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
+    if (!offered.listed.some((tool) => tool.name === name))
+      throw new ProtocolError(ProtocolErrorCode.InvalidParams, unknownTool);
+    const outcome = await called(offered, serving, { name, args, tasks, context }).catch((error: unknown) => {
+      const id = offered.newId();
+      offered.log.error("a tool failed", { tool: name, id, error: error instanceof Error ? error : undefined });
+      return refuse("internal", `Internal error ${id}.`, "The bot's admin finds it in the log by this id.");
+    });
+    return isRefusal(outcome) ? refusalResult(serving, outcome) : outcome;
+  });
+  return mcp;
+}
+
+const unknownTool =
+  "Unknown tool. To change something, call propose_change. No tool approves or runs a plan: people approve in Slack.";
+
+interface Called {
+  readonly name: string;
+  readonly args: unknown;
+  readonly tasks: PlanTasks;
+  readonly context: ServerContext;
+}
+
+async function called({ reads, verbs }: Offered, serving: Serving, of: Called): Promise<CallToolResult | Refusal> {
+  const { name, args, tasks, context } = of;
+  const tool = reads.get(name);
+  if (tool !== undefined) return read(serving, { ...tool, verbs }, args);
+  if (name === "get_plan") return getPlan(serving, args);
+  if (name === "withdraw_plan") return withdraw(serving, args);
+  const plan = await propose(serving, args);
+  if (isRefusal(plan)) return plan;
+  return declaresTasksExtension(context) ? tasks.asTask(plan, context) : firstOfPlan(serving, plan);
+}

@@ -1,0 +1,77 @@
+// From a read tool's arguments to the command that a person would type. It is read back, so that no value becomes anything else.
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { inQuotes } from "../../../dispatch/parse/last-word.ts";
+import { nameAndTarget } from "../../../dispatch/parse/name-and-target.ts";
+import { parse, type Verbs } from "../../../dispatch/parse/parse.ts";
+import { flagName } from "../../../dispatch/parse/usage.ts";
+
+/** Parameter → text, with `cluster` and `namespace`; a switch that is on holds "". */
+type Values = Readonly<Record<string, string>>;
+
+export const argumentName = (key: string): string => flagName(key).replaceAll("-", "_");
+
+export function readCommand(action: AnyAction, given: Values, verbs: Verbs): string | Refusal {
+  const values = settled(action, given);
+  const keys = [...new Set([...Object.keys(action.params), ...Object.keys(values)])];
+  let command = action.name;
+  const meant: Record<string, string> = {};
+  for (const key of keys) {
+    const value = values[key];
+    if (value === undefined) continue;
+    meant[key] = value;
+    const longer = spellings(action, key, value).map((words) => `${command} ${words}`);
+    const right = longer.find((text) => isReadAs(text, { action, meant, verbs }));
+    if (right === undefined) return unsayable(action, key);
+    command = right;
+  }
+  return command;
+}
+
+/** PromQL comes in several lines, and `errors checkout` as one text, as the verb's examples have it. */
+function settled({ params }: AnyAction, given: Values): Values {
+  const values = { ...given };
+  for (const [key, param] of Object.entries(params)) {
+    const value = values[key];
+    if (param.isAsTyped === true && value !== undefined) values[key] = value.replaceAll(/[\r\n\t]/g, " ").trim();
+    const name = param.target?.afterName;
+    const both = name === undefined || value !== undefined ? null : nameAndTarget(values[name] ?? "");
+    if (name !== undefined && both !== null) Object.assign(values, { [name]: both.name, [key]: both.target });
+  }
+  return values;
+}
+
+/** The plainest first. */
+function spellings({ params }: AnyAction, key: string, value: string): readonly string[] {
+  const place = params[key]?.place ?? "flag";
+  if (place === "switch") return [`--${flagName(key)}`];
+  if (place === "target") return [value];
+  if (place === "rest") return [value, inQuotes(value)];
+  // A word by its name too: `get operator` is another verb where operators are configured.
+  return [value, `"${value}"`, `'${value}'`].map((text) => `--${flagName(key)}=${text}`);
+}
+
+function isReadAs(text: string, of: { action: AnyAction; meant: Values; verbs: Verbs }): boolean {
+  const parsed = parse(escapedText(text), of.verbs);
+  if (isRefusal(parsed) || parsed.action.name !== of.action.name) return false;
+  if (parsed.share || parsed.dryRun || parsed.reason !== null) return false;
+  const place = Object.entries({ cluster: parsed.cluster, namespace: parsed.namespace });
+  const read = [...Object.entries(parsed.typed), ...place.filter(([, value]) => value !== null)];
+  return read.length === Object.keys(of.meant).length && read.every(([key, value]) => of.meant[key] === value);
+}
+
+function unsayable({ name, params }: AnyAction, key: string): Refusal {
+  const target = params[key]?.target;
+  const ofTarget =
+    target?.afterName === undefined
+      ? "Write one word, as CLUSTER:NAMESPACE/KIND/NAME. Only NAME is always needed."
+      : "Write one word, and only after a named query such as errors. In PromQL, select by labels instead.";
+  return refuse(
+    "bad-argument",
+    `The value of ${argumentName(key)} would not reach ${name} as it is written.`,
+    target === undefined
+      ? "Write it on one line, without flags, curly quotes or mixed quotes. Each flag has an argument of its own."
+      : ofTarget,
+  );
+}

@@ -1,0 +1,74 @@
+// An answer or a refusal as lines of marked data. Each text is redacted as on its way to Slack.
+import { mapMessage } from "../../../core/messages/map-message.ts";
+import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
+import { plainText } from "../../../core/messages/plain-text.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { dataLines, suggestedLine } from "./data.ts";
+import { plotText } from "./plot.ts";
+
+export function messageLines(answer: Message): readonly string[] {
+  const { summary, parts, attachments } = mapMessage(answer, redact);
+  return [
+    ...(parts.length === 0 ? dataLines(summary) : parts.flatMap(partLines)),
+    ...attachments.flatMap(({ name, title, text, picture }) =>
+      dataLines(picture === undefined ? `\n${title} (${name}):\n${text}` : `\n${plotText(picture)}`),
+    ),
+  ];
+}
+
+export function refusalLines({ message, hint, choices = [] }: Refusal): readonly string[] {
+  return [
+    ...dataLines(redact(message)),
+    ...(hint === "" ? [] : dataLines(redact(hint))),
+    ...choices.map(({ label, command }) => suggestedLine(redact(label), redact(command))),
+  ];
+}
+
+function partLines(part: Part): readonly string[] {
+  if (part.kind !== "list") return pieceLines(part);
+  const { rows, others = 0, toSee } = part;
+  return [...rows.flat().flatMap(pieceLines), ...(others > 0 ? dataLines(`${others} more. ${toSee}`) : [])];
+}
+
+function pieceLines(piece: Piece): readonly string[] {
+  switch (piece.kind) {
+    case "heading":
+      return dataLines(`${iconWord(piece.icon)}${piece.text}`);
+    case "text":
+      return dataLines(`${iconWord(piece.icon)}${plainText(piece.text)}`);
+    case "small":
+      return dataLines(plainText(piece.text));
+    case "fields":
+      return piece.fields.flatMap(({ label, value }) => dataLines(`${label}: ${plainText(value)}`));
+    case "code":
+      return dataLines(piece.text);
+    case "quote":
+      return dataLines(`${piece.by}: “${piece.text}”`);
+    case "table":
+      // Tabs take fewer tokens than aligned columns, and a cell's own tab is an escape.
+      return [piece.columns, ...piece.rows].flatMap((row) => dataLines(row.map(visible).join("\t")));
+    case "progress":
+      return dataLines(`${piece.label} (${piece.done} of ${piece.total})`);
+    case "buttons":
+      return piece.buttons.filter(isCommand).map(({ label, value }) => suggestedLine(label, value));
+    case "menu":
+      return piece.choices.map(({ label, command }) => suggestedLine(label, command));
+    case "line":
+      return dataLines("");
+    default:
+      return piece satisfies never;
+  }
+}
+
+/** The others are about votes and cards, which are for people. */
+const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-anyway", "next-page"].includes(action);
+
+/** Often the icon alone says that something is wrong. */
+const iconWords: Readonly<Record<Icon, string>> = {
+  ...{ ok: "[ok] ", wait: "[waiting] ", run: "[running] ", warn: "[warning] ", stop: "[problem] " },
+  ...{ lock: "[locked] ", undo: "", info: "", high: "[high] ", medium: "[medium] ", low: "[low] " },
+};
+
+const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconWords[icon]);

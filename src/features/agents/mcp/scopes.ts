@@ -1,0 +1,18 @@
+// Which scope a message needs. Known without the SDK, so that a missing one is answered with OAuth's challenge.
+import { type AgentScope, agentReads } from "../../../core/records/agent.ts";
+import { type Json, textAt } from "../../../core/json/json.ts";
+
+/** An agent sees its own plans with either scope. */
+const ofTools: ReadonlyMap<string, AgentScope> = new Map([
+  ...agentReads.map((name) => [name, "read"] as const),
+  ...["propose_change", "withdraw_plan"].map((name) => [name, "propose"] as const),
+]);
+
+export const scopeOfTool = (name: string): AgentScope | null => ofTools.get(name) ?? null;
+
+/** null: either will do. */
+export function scopeOf(message: Json): AgentScope | null {
+  const method = textAt(message, "method");
+  if (method === "tools/call") return scopeOfTool(textAt(message, "params", "name"));
+  return method === "tasks/cancel" ? "propose" : null;
+}

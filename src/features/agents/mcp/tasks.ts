@@ -1,0 +1,86 @@
+// A plan as a task of the extension io.modelcontextprotocol/tasks. The stored request is the task: nothing is kept here.
+import {
+  type CallToolResult,
+  ProtocolError,
+  ProtocolErrorCode,
+  type ServerContext,
+} from "@modelcontextprotocol/server";
+import { type DetailedTask, type Task, TasksExtension } from "@modelcontextprotocol/server/ext/tasks";
+import type { PlanView } from "../../../core/ports/agents.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { moment, planPages, planText } from "./plan.ts";
+import { firstOfPlan, refusalText, type Serving } from "./results.ts";
+
+/** Each look counts against the limits: five open plans take half of an agent's default. */
+const pollIntervalMs = 10_000;
+
+export interface PlanTasks {
+  readonly extension: TasksExtension;
+  /** Throws where the request did not declare the extension. */
+  asTask(plan: PlanView, context: ServerContext): Promise<CallToolResult>;
+}
+
+export function planTasks(serving: Serving): PlanTasks {
+  const { desk, call } = serving;
+  let proposed: PlanView | null = null;
+  const find = async (id: string): Promise<PlanView | null> => {
+    const plan = await desk.plan(call, id);
+    if (!isRefusal(plan)) return plan;
+    if (plan.code === "no-such-request") return null;
+    throw asError(serving, plan);
+  };
+  const extension = new TasksExtension({
+    async create() {
+      if (proposed === null) throw new Error("only a stored plan becomes a task");
+      return taskOf(serving, proposed);
+    },
+    async get(id) {
+      const plan = await find(id);
+      return plan === null ? undefined : detailed(serving, plan);
+    },
+    // A plan never asks its client anything, so no answer is looked at.
+    update: async (id) => (await find(id)) !== null,
+    async cancel(id) {
+      const withdrawn = await desk.withdraw(call, id, null);
+      if (!isRefusal(withdrawn)) return true;
+      const plan = await find(id);
+      if (plan === null) return false;
+      // The extension acknowledges a cancellation that comes too late. One that could still work must not be lost in silence.
+      if (["planned", "pending", "approved"].includes(plan.state)) throw asError(serving, withdrawn);
+      return true;
+    },
+  });
+  return {
+    extension,
+    asTask(plan, context) {
+      proposed = plan;
+      return extension.create(context);
+    },
+  };
+}
+
+function taskOf({ newId }: Serving, plan: PlanView): Task {
+  const pages = planPages(plan);
+  const said = pages.slice(0, 1).map((page) => planText(plan, page, newId()));
+  return {
+    taskId: plan.id,
+    status: plan.isOver ? (plan.state === "cancelled" ? "cancelled" : "completed") : "working",
+    statusMessage: [...said, ...(pages.length > 1 ? ["The plan is longer: get_plan has all of it."] : [])].join("\n"),
+    createdAt: moment(plan.createdAt),
+    lastUpdatedAt: moment(plan.endedAt ?? plan.createdAt),
+    // As long as the request is stored.
+    ttlMs: null,
+    pollIntervalMs,
+  };
+}
+
+/** `failed` is for faults of the protocol only: a plan that was denied or failed is completed, with a result that is an error. */
+function detailed(serving: Serving, plan: PlanView): DetailedTask {
+  const task = taskOf(serving, plan);
+  if (task.status !== "completed") return { ...task, status: task.status === "cancelled" ? "cancelled" : "working" };
+  return { ...task, status: "completed", result: { ...firstOfPlan(serving, plan), isError: plan.state !== "done" } };
+}
+
+function asError(serving: Serving, refusal: Refusal): ProtocolError {
+  return new ProtocolError(ProtocolErrorCode.InternalError, refusalText(serving, refusal), { refusal: refusal.code });
+}

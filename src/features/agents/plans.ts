@@ -1,0 +1,118 @@
+// What an agent can do with its own plans: look at them, wait for their end, and withdraw them.
+
+import { checkReason } from "../../approvals/policy/reason.ts";
+import { diffAttachment, plannedStartText, stateOf } from "../../changes/render/request.ts";
+import type { Agent } from "../../core/records/agent.ts";
+import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+import { parseRequestId } from "../../core/ids.ts";
+import { isHuman, type Person } from "../../core/person.ts";
+import { plainText } from "../../core/messages/plain-text.ts";
+import { procedureIn } from "../../core/records/plan.ts";
+import type { PlanView, Wait } from "../../core/ports/agents.ts";
+import { isOnlyAnswered } from "../../core/ports/effects.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { awaitsFollowUp, isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import { waitingOf } from "../../dispatch/decide/standings.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { haltNow } from "../../dispatch/request/on-hold.ts";
+import { transition } from "../../dispatch/request/transition.ts";
+
+const longestWaitMs = 30_000;
+
+/** The store is asked again, since another replica may run the request. */
+export async function planOf(handling: Handling, person: Person, id: string, wait?: Wait): Promise<PlanView | Refusal> {
+  const { clock } = handling.deps;
+  const until = clock.now() + Math.min(wait?.ms ?? 0, longestWaitMs);
+  for (let pause = 100; ; pause = Math.min(pause * 2, 1_000)) {
+    const found = await ownPlan(handling, person, id);
+    if (isRefusal(found)) return found;
+    const left = until - clock.now();
+    if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request))
+      return viewOf(handling, found);
+    await clock.wait(Math.min(pause, left), wait.signal);
+  }
+}
+
+export async function withdraw(
+  handling: Handling,
+  person: Person,
+  { id, reason }: { readonly id: string; readonly reason: string | null },
+): Promise<PlanView | Refusal> {
+  const found = await ownPlan(handling, person, id);
+  if (isRefusal(found)) return found;
+  if (found.request.state === "cancelled") return viewOf(handling, found);
+  if (found.request.under !== undefined) return hasStarted({ id: found.request.under.request });
+  const wrong =
+    checkReason({ kind: "optional" }, reason, "withdraw") ?? credentialRefusal("reason", credentialKinds(reason ?? ""));
+  if (wrong !== null) return wrong;
+  // For a person, to cancel what runs also means to stop watching it. Asked in the transaction, since it may start just now.
+  const also = async (_: unknown, next: Request) => (next.execution === null ? null : hasStarted(next));
+  const event = { kind: "cancel", by: person, reason: reason?.trim() || null } as const;
+  const cancelled = await transition(handling.deps, found.request.id, event, { also });
+  if (!isRefusal(cancelled)) return viewOf(handling, { ...found, request: cancelled });
+  return cancelled.code === "execution-started" ? hasStarted(found.request) : cancelled;
+}
+
+function hasStarted({ id }: Pick<Request, "id">): Refusal {
+  return refuse(
+    "execution-started",
+    `${id} has started, so it can't be withdrawn.`,
+    "Wait for its end with get_plan. Then propose the undo, if one is needed.",
+  );
+}
+
+interface Own {
+  readonly request: Request;
+  readonly agent: Agent;
+}
+
+/** Somebody else's plan gets the answer of one that does not exist, so that ids can't be tried out. */
+async function ownPlan(handling: Handling, person: Person, typed: string): Promise<Own | Refusal> {
+  const id = parseRequestId(typed);
+  const { requests } = handling.portsFor(person, { kind: "read", name: "request" });
+  const request = id === null ? null : await requests.get(id);
+  const agent = request?.requester.agent;
+  if (request && agent && agent.client === person.agent?.client && isHuman(person, request.requester.human))
+    return { request, agent };
+  return refuse(
+    "no-such-request",
+    id === null ? "That is not the id of a plan." : `This agent has no plan ${id}.`,
+    "Use the id that propose_change gave, such as r-4k7m2qx.",
+  );
+}
+
+async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<PlanView> {
+  const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
+  const { missing, eligible } = await waitingOf(deps.people, request);
+  const says = missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`;
+  // An approved plan says itself what holds it.
+  const halted = missing === "" ? null : await haltNow(deps, request.requester);
+  return {
+    ...{ id, version, state, agent, createdAt, expiresAt, endedAt, digest: plan.digest, title: plan.title },
+    isOver: hasEnded(request),
+    ...(request.alreadyDone && { isAlreadyDone: true }),
+    reach: reachOf(request),
+    nextPlan: request.followUpId ?? null,
+    says: says + plainText(plannedStartText(request)) + (halted === null ? "" : ` ${halted}`),
+    diff: diffAttachment(plan, id)[0]?.text ?? "",
+    notes: [...(plan.highlights ?? []), ...plan.notes],
+    risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
+      ...{ kind, level },
+      says: isKnown === true ? `Not new: ${says}` : says,
+    })),
+    needs: missing,
+    canApprove: eligible.map(({ name }) => name),
+    votes: standingVotes(request).map(({ voter, choice, reason }) => ({ name: voter.name, choice, reason })),
+    steps: request.execution?.steps.map(({ object, state, says }) => ({ object, state, says })) ?? [],
+    timesProposed: request.proposed?.count ?? 1,
+    link: deps.linkTo(request.card),
+  };
+}
+
+const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollowUp(request);
+
+function reachOf({ plan }: Request): PlanView["reach"] {
+  if (plan.followUp !== null) return "first-part";
+  if (plan.changes.some(isOnlyAnswered)) return "answer";
+  return procedureIn(plan)?.repeat ? "schedule" : "whole";
+}

@@ -1,0 +1,67 @@
+// An agent proposes a change. It becomes the request of the agent's person, and waits for other people's votes.
+import { checkReason } from "../../approvals/policy/reason.ts";
+import type { ProposalKey } from "../../core/records/agent.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import type { RequestId } from "../../core/ids.ts";
+import type { Person } from "../../core/person.ts";
+import type { Proposal } from "../../core/ports/agents.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import type { Parsed } from "../../dispatch/parse/parse.ts";
+import type { PersonRate } from "../../dispatch/rate.ts";
+import { isErased } from "../../dispatch/request/asked-before.ts";
+import { proposedWith } from "../../dispatch/request/proposals.ts";
+import { sayAs } from "./say.ts";
+
+/** Each attempt may cost dry runs and a line in the audit channel. */
+export const attemptsPerMinute = 20;
+
+export async function propose(
+  handling: Handling,
+  { person, attempts }: { readonly person: Person; readonly attempts: PersonRate },
+  proposal: Proposal,
+): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
+  const proposing = { key: keyOf(person, proposal), manifest: proposal.manifest };
+  // Before anything is planned: once the change is made, the same words may mean another one, or none.
+  const known = await proposedWith(handling.deps.store.requests, proposing);
+  if (known !== null)
+    return isRefusal(known) ? known : { id: known.id, isUncompared: isErased(known) && proposal.manifest !== null };
+  const reason = proposal.reason.trim();
+  if (reason === "") return refuse("missing-argument", "The reason is empty.", "Tell the approvers why, in “reason”.");
+  const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
+  if (refused !== null) return refused;
+  const taken = (parsed: Parsed) => asProposal(parsed, reason);
+  const answer = await sayAs(handling, person, { ...proposal, proposal: proposing, taken });
+  if (isRefusal(answer)) return answer;
+  if (answer.request === undefined) throw new Error("a proposal was answered without its request");
+  return { id: answer.request, isUncompared: false };
+}
+
+/** A key is one agent's own: the same text from another person or client is another key. */
+function keyOf({ human, agent }: Person, { key, command }: Proposal): ProposalKey | null {
+  if (key === null) return null;
+  return {
+    name: `agent-key:${digestOf([human, agent?.client ?? "", key])}`,
+    said: digestOf(command.trim()),
+  };
+}
+
+function asProposal(parsed: Parsed, reason: string): Parsed | Refusal {
+  const { name, kind } = parsed.action;
+  if (kind === "read")
+    return refuse("not-for-agents", `${name} only reads, so there is nothing to propose.`, "Use a tool that reads.");
+  if (kind === "own")
+    return refuse(
+      "not-for-agents",
+      `${name} acts at once, so an agent can't use it.`,
+      "A person must type it in Slack.",
+    );
+  if (parsed.dryRun)
+    return refuse(
+      "bad-argument",
+      "A proposal asks people for their votes, so it can't have --dry-run.",
+      "Leave it out: every proposal shows its dry run, and nothing changes without approval.",
+    );
+  const also = parsed.reason === null || reason.includes(parsed.reason) ? "" : ` (${parsed.reason})`;
+  return { ...parsed, reason: reason + also, share: false };
+}

@@ -1,0 +1,92 @@
+// `/mcp` as an OAuth 2.1 protected resource: its metadata (RFC 9728), and the answers to whom it does not let in (RFC 6750).
+import { type AgentScope, type AgentsConfig, agentScopes } from "../../core/records/agent.ts";
+import { askedScope, type LoginMetadata, mcpPath, resourceMetadataPath } from "../../core/config/agent-oauth.ts";
+import type { AccessTokens, Bearer } from "../../core/ports/agents.ts";
+import type { WebRequest, WebResponse } from "../../core/http/route.ts";
+
+export interface ProtectedResource {
+  readonly resource: string;
+  readonly issuer: string;
+  readonly agents: Pick<AgentsConfig, "oauth" | "clients">;
+  readonly tokens: AccessTokens;
+}
+
+export const metadataPaths = [`${resourceMetadataPath}${mcpPath}`, resourceMetadataPath];
+
+export function metadataOf({ resource, issuer, agents: { oauth } }: ProtectedResource): WebResponse {
+  const login: LoginMetadata = {
+    ...(oauth.loginClientId !== undefined && { client_id: oauth.loginClientId }),
+    ...(oauth.loginPort !== undefined && { port: oauth.loginPort }),
+    ...(oauth.scopePrefix !== undefined && { scope_prefix: oauth.scopePrefix }),
+    scopes: { read: askedScope(oauth, "read"), propose: askedScope(oauth, "propose") },
+  };
+  const metadata = {
+    ...{ resource, resource_name: "Countersign", authorization_servers: [issuer] },
+    ...{ scopes_supported: Object.values(login.scopes), bearer_methods_supported: ["header"] },
+    countersign_login: login,
+  };
+  return json(200, metadata, { "access-control-allow-origin": "*" });
+}
+
+export async function admitted(
+  at: ProtectedResource,
+  { headers, query }: Pick<WebRequest, "headers" | "query">,
+): Promise<Bearer | WebResponse> {
+  if (query.has("access_token")) {
+    const says = "A token in the address ends up in logs. Send it in the header Authorization only.";
+    return challenge(at, { status: 400, error: "invalid_request", says });
+  }
+  const [scheme = "", token = "", ...more] = (headers.get("authorization") ?? "").split(/ +/);
+  // RFC 6750, section 3.1: no error code for a client that did not know that it needs a token.
+  if (scheme.toLowerCase() !== "bearer")
+    return challenge(at, { status: 401, says: "Sign in, and send the access token as Authorization: Bearer TOKEN." });
+  if (more.length > 0 || !/^[\x21-\x7e]+$/.test(token))
+    return challenge(at, { status: 401, error: "invalid_token", says: "The header Authorization holds no token." });
+  const bearer = await at.tokens.check(token);
+  if ("kind" in bearer) {
+    if (bearer.kind === "invalid") return challenge(at, { status: 401, error: "invalid_token", says: bearer.why });
+    // A 401 would make clients throw away a token that may be good.
+    const says = `The access token cannot be checked now. ${bearer.why} Try again in a minute.`;
+    return json(503, { error: "temporarily_unavailable", error_description: says }, { "retry-after": "10" });
+  }
+  if (!isListed(at.agents, bearer.client)) {
+    const says = "This client is not allowed here. Ask the bot's admin to add its client id to agents.clients.";
+    return json(403, { error: "unauthorized_client", error_description: says });
+  }
+  return bearer.scopes.length === 0 ? lacking(at, "read") : bearer;
+}
+
+function isListed({ oauth, clients }: ProtectedResource["agents"], client: string): boolean {
+  return !oauth.onlyListedClients || client === oauth.loginClientId || clients.some(({ id }) => id === client);
+}
+
+/** Names `read` beside `propose`: a client that signs in again with what is named must not lose what it had. */
+export function lacking(at: ProtectedResource, scope: AgentScope): WebResponse {
+  const says = `The access token lacks the scope ${askedScope(at.agents.oauth, scope)}.`;
+  const scopes = scope === "read" ? [scope] : agentScopes;
+  return challenge(at, { status: 403, error: "insufficient_scope", says, scopes });
+}
+
+interface Challenge {
+  readonly status: number;
+  readonly error?: string;
+  readonly says: string;
+  readonly scopes?: readonly AgentScope[];
+}
+
+function challenge(at: ProtectedResource, { status, error, says, scopes = agentScopes }: Challenge): WebResponse {
+  const parts = {
+    // The characters that RFC 6750, section 3, allows; settings stand in the sentence.
+    ...(error !== undefined && { error, error_description: says.replace(/[^\x20-\x7e]|["\\]/g, "?") }),
+    scope: scopes.map((scope) => askedScope(at.agents.oauth, scope)).join(" "),
+    resource_metadata: new URL(`${resourceMetadataPath}${mcpPath}`, at.resource).href,
+  };
+  const header = Object.entries(parts).map(([name, value]) => `${name}="${value}"`);
+  const body = { error: error ?? "unauthorized", error_description: says };
+  return json(status, body, { "www-authenticate": `Bearer ${header.join(", ")}` });
+}
+
+function json(status: number, body: object, more: WebResponse["headers"] = {}): WebResponse {
+  const headers = { "content-type": "application/json", "cache-control": "no-store", ...more };
+  return { status, headers, body: `${JSON.stringify(body)}\n` };
+}

@@ -1,0 +1,31 @@
+// Sends a statement to its caller, until it is taken or has expired. It may arrive twice, with the same bytes.
+import type { Job } from "../../core/ports/store.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+
+const [soonestMs, latestMs] = [2_000, 300_000];
+
+export async function callBack(
+  { store, statements, clock, log }: Deps,
+  job: Job,
+  signal: AbortSignal,
+): Promise<undefined | { readonly againAt: number }> {
+  const request = await store.requests.get(job.request);
+  const { caller: name, callback: url } = request?.invocation.args ?? {};
+  if (request?.statement === undefined || statements === undefined || url === undefined) return undefined;
+  const { jws, expiresAt } = request.statement;
+  const about = { request: request.id, caller: name };
+  const caller = statements.settings()?.callers.find((one) => one.name === name && one.callbacks.includes(url));
+  if (caller === undefined || clock.now() >= expiresAt) {
+    const why = caller === undefined ? "its address is no longer configured" : "the statement has expired";
+    log.warn("a callback is given up", { ...about, why });
+    return undefined;
+  }
+  const why = await statements.callBack(caller, { url, jws }, signal);
+  if (why === null) return undefined;
+  const now = clock.now();
+  if (signal.aborted) return { againAt: now };
+  log.warn("a callback was not taken", { ...about, why });
+  // The pauses grow with the time that has passed, so nothing needs counting.
+  const pauseMs = Math.floor((now - (request.endedAt ?? now)) / 2);
+  return { againAt: now + Math.min(Math.max(pauseMs, soonestMs), latestMs) };
+}

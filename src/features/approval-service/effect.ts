@@ -1,0 +1,79 @@
+// What an approved request of a caller does: the statement is signed, after the same last checks as any other change.
+import { haltedNow } from "../../approvals/lifecycle/words.ts";
+import { countingVotes, quorumOf } from "../../approvals/quorum/who-counts.ts";
+import { parseRequestId } from "../../core/ids.ts";
+import { plainTime } from "../../core/messages/plain-text.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import type { Effect, Effects, Sent } from "../../core/ports/effects.ts";
+import type { Caller } from "../../core/ports/statements.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { callerKey } from "../../core/records/statement.ts";
+import { lookAt } from "../../dispatch/decide/standings.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { issue } from "./issue.ts";
+
+/** Each caller is a system of its own, beside the others. */
+export function withCallers(others: Effects, deps: () => Deps): Effects {
+  return {
+    get(system) {
+      const settings = system.startsWith(callerKey("")) ? deps().statements?.settings() : null;
+      const caller = settings?.callers.find(({ name }) => callerKey(name) === system);
+      if (!settings || caller === undefined) return others.get(system);
+      return {
+        identity: settings.issuer,
+        clusters: caller.clusters,
+        open: (change, key) => signing(deps(), { caller, change }, key),
+      };
+    },
+  };
+}
+
+interface Signing {
+  readonly caller: Caller;
+  readonly change: EffectChange;
+}
+
+function signing(deps: Deps, of: Signing, key: string): Effect | null {
+  const id = parseRequestId(key.replace(/-\d+$/, ""));
+  if (id === null) return null;
+  const stored = () => deps.store.requests.get(id);
+  return {
+    again: "if-undone",
+    look: async () => ((await stored())?.statement?.decision === "approved" ? "done" : "undone"),
+    send: async () => {
+      const request = await stored();
+      return request === null ? refused(ended(id)) : sign(deps, request, of);
+    },
+    async follow() {
+      const statement = (await stored())?.statement;
+      if (statement?.decision !== "approved") return { kind: "failed", says: "No approval is stored." };
+      const valid = `It is valid until ${plainTime(statement.expiresAt)}.`;
+      return { kind: "reached", says: `${valid} The bot does not see what ${of.caller.name} does with it.` };
+    },
+  };
+}
+
+/** It names the approvals that count at this moment, and no others. */
+async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Promise<Sent> {
+  const { standings, unknown } = await lookAt(deps.people, seen);
+  if (unknown !== null) return { kind: "unknown", says: unknown.message };
+  const votes = countingVotes(seen, "approve", standings);
+  if (votes.length === 0 || !quorumOf(seen, standings).met)
+    return refused(refuse("not-eligible", "Its approvals no longer count.", "The caller must ask again."));
+  const refusal = await deps.store.transact(async (tx) => {
+    const request = await tx.requests.get(seen.id);
+    if (request?.statement?.decision === "approved") return null;
+    if (request?.state !== "executing") return ended(seen.id);
+    // People were looked up since the last check.
+    if ((await tx.settings.get("halted")) !== null) return haltedNow("halted");
+    const decided = { decision: "approved", votes, policy: deps.policy().digest, now: deps.clock.now() } as const;
+    await issue(deps, tx, { request, change, ...decided, validForMs: caller.validForMs });
+    return null;
+  });
+  deps.nudge();
+  return refusal === null ? { kind: "done", says: "Signed." } : refused(refusal);
+}
+
+const refused = (refusal: Refusal): Sent => ({ kind: "refused", refusal });
+const ended = (id: string): Refusal => refuse("request-over", `${id} has already ended.`, "The caller must ask again.");

@@ -1,0 +1,98 @@
+// `POST /approvals` and the paths below it. See docs/integrations/approval-service.md.
+import type { JsonObject } from "../../../core/json/json.ts";
+import type { Clock } from "../../../core/ports/clock.ts";
+import type { Caller } from "../../../core/ports/statements.ts";
+import { StoreUnavailable } from "../../../core/ports/store.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Request } from "../../../core/records/request.ts";
+import { storeAway } from "../../../core/store-away.ts";
+import type { ApprovalService } from "../service.ts";
+import { askedLimits } from "../model/asked.ts";
+import { keyPaths, type Purpose } from "../model/keys.ts";
+import { shown, wrong } from "../model/strict-json.ts";
+import { json, refused, standingOf } from "./answers.ts";
+import { callerOf, callerRate, type KnownCaller, type Rate, stranger } from "./callers.ts";
+import type { Route, WebRequest, WebResponse } from "../../../core/http/route.ts";
+
+export interface Served {
+  readonly service: ApprovalService;
+  /** As accepted now; none while the service is off. */
+  callers(): readonly KnownCaller[];
+  jwks(purpose: Purpose): JsonObject;
+  readonly clock: Pick<Clock, "now">;
+}
+
+const longestWaitSeconds = 30;
+
+export function approvalRoutes(served: Served): readonly Route[] {
+  const { service, callers, jwks, clock } = served;
+  const asks = callerRate(clock, "requests", ({ requestsPerMinute }) => requestsPerMinute);
+  const polls = callerRate(clock, "polls", ({ requestsPerMinute }) => 10 * requestsPerMinute);
+  const tooLarge = wrong(`The body is larger than ${askedLimits.bodyBytes} bytes.`, "Send fewer parameters.");
+  const keys = (purpose: Purpose): Route => ({
+    ...{ method: "GET", path: keyPaths[purpose] },
+    answer: () => (callers().length === 0 ? off() : json(200, jwks(purpose), { "cache-control": "max-age=300" })),
+  });
+  return [
+    keys("approval"),
+    keys("refusal"),
+    {
+      ...{ method: "POST", path: "/approvals", maxBodyBytes: askedLimits.bodyBytes, tooLarge: refused(tooLarge, 413) },
+      ...forCaller(served, asks, async (caller, { body, headers }) => {
+        const taken = await service.take({ caller, body, key: headers.get("idempotency-key") });
+        if (isRefusal(taken)) return refused(taken);
+        const { request, isNew } = taken;
+        return json(isNew ? 201 : 200, standingOf(request), { location: `/approvals/${request.id}` });
+      }),
+    },
+    {
+      ...{ method: "GET", path: "/approvals/:id" },
+      ...forCaller(served, polls, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
+        const forMs = waitIn(query);
+        return told(isRefusal(forMs) ? forMs : await service.get(caller, id, { forMs, signal }));
+      }),
+    },
+    {
+      ...{ method: "POST", path: "/approvals/:id/withdraw" },
+      ...forCaller(served, polls, async (caller, { id = "" }) => told(await service.withdraw(caller, id))),
+    },
+  ];
+}
+
+function forCaller(
+  { callers }: Served,
+  rate: Rate,
+  answer: (caller: Caller, request: WebRequest) => Promise<WebResponse>,
+): Pick<Route, "refuses" | "answer"> {
+  return {
+    refuses(headers) {
+      const all = callers();
+      if (all.length === 0) return off();
+      const caller = callerOf(all, headers);
+      return caller === undefined ? stranger() : rate(caller);
+    },
+    async answer(request) {
+      const caller = callerOf(callers(), request.headers);
+      try {
+        return caller === undefined ? stranger() : await answer(caller, request);
+      } catch (error) {
+        if (error instanceof StoreUnavailable) return refused(storeAway(error));
+        throw error;
+      }
+    },
+  };
+}
+
+const told = (request: Request | Refusal): WebResponse =>
+  isRefusal(request) ? refused(request) : json(200, standingOf(request));
+
+function off(): WebResponse {
+  const hint = "The bot's admin can add “approval-service” to the configuration.";
+  return refused(refuse("no-such-system", "The approval service is off.", hint));
+}
+
+function waitIn(query: URLSearchParams): number | Refusal {
+  const typed = query.get("wait") ?? "0";
+  if (/^\d{1,2}$/.test(typed) && Number(typed) <= longestWaitSeconds) return Number(typed) * 1_000;
+  return wrong(`“wait” can't be “${shown(typed)}”.`, `Send whole seconds from 0 to ${longestWaitSeconds}.`);
+}

@@ -1,0 +1,45 @@
+// A statement is stored once, in one transaction with its audit event and its callback.
+import { digestOfText } from "../../core/json/digest.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import { isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import { statementIn } from "../../core/records/statement.ts";
+import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
+import { append } from "../../dispatch/append.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { requestEvent } from "../../dispatch/record.ts";
+
+/** Its callback is tried for so long. */
+const refusalValidForMs = 86_400_000;
+
+/** `request` as this transaction has it. */
+export async function issue(
+  { statements, channels }: Deps,
+  tx: Tx,
+  { request, change, ...decided }: Decided & { readonly request: Request; readonly change: EffectChange },
+): Promise<void> {
+  if (statements === undefined) throw new Error(`there is no key for the statement of ${request.id}`);
+  const claims = claimsOf(request, change, decided);
+  const { decision, aud: caller, digest } = claims;
+  const statement = { decision, jws: await statements.sign(claims), expiresAt: claims.exp * 1_000 };
+  const details = {
+    ...{ caller, decision, actionDigest: digest, statement: digestOfText(statement.jws) },
+    ...{ voters: decided.votes.map(({ voter }) => voter.userId), expiresAt: statement.expiresAt },
+  };
+  await append(tx, requestEvent("statement.issued", request, { actor: null, details }), channels.audit);
+  if (!(await tx.requests.replace({ ...request, statement, revision: request.revision + 1 }, request.revision)))
+    throw new Error(`request ${request.id} changed within its own transaction`);
+  if (request.invocation.args.callback !== undefined)
+    await tx.jobs.put({ id: `callback:${request.id}`, kind: "callback", request: request.id, dueAt: decided.now });
+}
+
+/** With each step of any request: a caller's request that ends unapproved says so in a statement too. */
+export async function followStatement(deps: Deps, tx: Tx, request: Request): Promise<void> {
+  const change = statementIn(request.plan);
+  if (change === undefined || !isOver(request) || request.statement !== undefined) return;
+  await issue(deps, tx, {
+    ...{ request, change, decision: outcomeOf(request.state), policy: request.policyDigest },
+    votes: standingVotes(request).filter(({ choice }) => choice === "deny"),
+    ...{ now: deps.clock.now(), validForMs: refusalValidForMs },
+  });
+}

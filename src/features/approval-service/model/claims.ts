@@ -1,0 +1,44 @@
+// What a statement says of its request.
+import { digestOf } from "../../../core/json/digest.ts";
+import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import type { PersonRef } from "../../../core/person.ts";
+import type { EffectChange } from "../../../core/records/plan.ts";
+import type { Request, RequestState, Vote } from "../../../core/records/request.ts";
+import type { Outcome } from "../../../core/records/statement.ts";
+
+export interface Decided {
+  readonly decision: Outcome;
+  /** Of an approval, the approvals that count now. Of a denial, the denials. */
+  readonly votes: readonly Vote[];
+  /** Under which it was decided last. */
+  readonly policy: string;
+  readonly now: number;
+  readonly validForMs: number;
+}
+
+const seconds = (ms: number): number => Math.floor(ms / 1_000);
+const personOf = ({ human, userId, name }: PersonRef) => ({ id: human, slack: userId, name });
+
+export function claimsOf(request: Request, { input, identity = "" }: EffectChange, decided: Decided) {
+  const { decision, votes, policy, now, validForMs } = decided;
+  const voters = votes.map(({ voter, at, assurance = "none" }) => ({ ...personOf(voter), assurance, at: seconds(at) }));
+  const people: JsonObject = decision === "approved" ? { voters } : { denied_by: voters };
+  return {
+    ...{ iss: identity, aud: textAt(input, "caller"), jti: request.id, sub: request.requester.human },
+    ...{ iat: seconds(now), exp: seconds(now + validForMs), decision },
+    ...{ action: textAt(input, "action"), title: textAt(input, "title"), risk: textAt(input, "risk") },
+    idempotency_key: request.invocation.args.key ?? "",
+    digest: textAt(input, "digest"),
+    parameters_digest: digestOf(mapAt(input, "parameters")),
+    plan_digest: request.plan.digest,
+    policy_digest: policy,
+    requester: personOf(request.requester),
+    ...people,
+  };
+}
+
+/** Of a request that ended without an approval being signed. */
+export function outcomeOf(state: RequestState): Exclude<Outcome, "approved"> {
+  if (state === "denied" || state === "expired") return state;
+  return state === "cancelled" ? "withdrawn" : "failed";
+}

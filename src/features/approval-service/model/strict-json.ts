@@ -1,0 +1,61 @@
+// JSON that every reader takes alike (I-JSON, RFC 7493): what people approve must be what the caller's own parser runs.
+
+import type { Json } from "../../../core/json/json.ts";
+import { jsonLimits, readJson } from "../../../core/json/read-json.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { visible } from "../../../core/text/visible.ts";
+
+/** In a wrapper, since a stranger's JSON could pass for a refusal. */
+export interface Read {
+  readonly value: Json;
+}
+
+/** Of valid JSON: a text with its colon if it is a key, a number, or a bracket. */
+const tokens = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|(-?\d[\d.eE+-]*)|[{}[\]]/g;
+
+/** `what` is “The body” or a file's name. */
+export function readStrictJson(written: string, what: string, maxDepth: number): Read | Refusal {
+  const text = written.replace(/^\uFEFF/, "");
+  if (text.includes("\uFFFD") || text.includes("\0"))
+    return wrong(`${what} is not UTF-8.`, "Send it as UTF-8. Write a real U+FFFD as \\ufffd.");
+  const read = readJson(text, { ...jsonLimits.usual, maxDepth });
+  if (read.kind === "json") return disputed(text, what) ?? { value: read.value };
+  if (read.kind === "over-limit")
+    return wrong(`${what} ${read.problem}.`, read.limit === "depth" ? "Send a flatter form." : "Send fewer values.");
+  return wrong(
+    `${what} is not JSON${read.position === undefined ? "" : `: see ${read.position}`}.`,
+    "Send one JSON object.",
+  );
+}
+
+function disputed(text: string, what: string): Refusal | null {
+  const open: Set<string>[] = [];
+  for (const [token, quoted, colon, number] of text.matchAll(tokens)) {
+    if (token === "{" || token === "[") open.push(new Set());
+    if (token === "}" || token === "]") open.pop();
+    if (number !== undefined && !isExact(number))
+      return wrong(`${what} has the number ${shown(number)}, which JSON readers round.`, "Send it as a string.");
+    if (quoted === undefined) continue;
+    const said = JSON.parse(quoted) as string;
+    if (!said.isWellFormed())
+      return wrong(`${what} has half of a surrogate pair in a string.`, "Send whole characters.");
+    if (colon === undefined) continue;
+    if (open.at(-1)?.has(said)) return wrong(`${what} has the key “${shown(said)}” twice.`, "Send each key once.");
+    open.at(-1)?.add(said);
+  }
+  return null;
+}
+
+/** Whether a double keeps its digits: `1.50` and `1e3` are kept, `9007199254740993` and `1e-999` are not. */
+function isExact(written: string): boolean {
+  const digits = (text: string) => /[1-9](?:\d*[1-9])?/.exec(text.replace(/[eE].*|\./g, ""))?.[0];
+  const value = Number(written);
+  return Number.isFinite(value) && digits(String(value)) === digits(written);
+}
+
+/** A value in a refusal. A long one may be a credential, of which a part would pass redaction. */
+export function shown(text: string): string {
+  return text.length > 100 ? `(${text.length} characters)` : visible(text);
+}
+
+export const wrong = (message: string, hint: string): Refusal => refuse("bad-argument", message, hint);

@@ -1,0 +1,121 @@
+// What a caller asks for becomes an ordinary request of the person whom it names.
+import { recordedQuestion } from "../../approvals/simulate/recorded-question.ts";
+import { statement } from "./model/verb.ts";
+import { canonicalJson, digestOf } from "../../core/json/digest.ts";
+import { newRequestId } from "../../core/ids.ts";
+import { type Person, type PersonRef, refOf } from "../../core/person.ts";
+import type { Question } from "../../core/policy/policy.ts";
+import type { Caller, Statements } from "../../core/ports/statements.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { statementVerb } from "../../core/records/statement.ts";
+import type { Asked } from "./model/asked.ts";
+import { append } from "../../dispatch/append.ts";
+import { decideNow } from "../../dispatch/decide/decide-now.ts";
+import type { Denial } from "../../dispatch/decide/denied.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { invokeAgain } from "../../dispatch/parse/invoke.ts";
+import { prepare } from "../../dispatch/plan/prepare.ts";
+import { questionAbout } from "../../dispatch/plan/question.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { type Ask, ask } from "../../dispatch/request/ask.ts";
+import { personNamed } from "./who.ts";
+
+export interface Call {
+  readonly caller: Caller;
+  readonly asked: Asked;
+  readonly key: string;
+}
+
+/** Why no request was made, and what was known by then. */
+export interface NotMade {
+  readonly refusal: Refusal;
+  readonly person?: Person;
+  readonly question?: Question;
+}
+
+export async function propose(
+  { deps, portsFor }: Handling,
+  call: Call,
+  { statements, admits }: { readonly statements: Statements; readonly admits: NonNullable<Ask["admits"]> },
+): Promise<Request | NotMade> {
+  const { reason, who } = call.asked;
+  const person = await personNamed(deps.people, statements, who);
+  if (isRefusal(person)) return { refusal: person };
+  const authors = await authorsNamed(deps, statements, { ...call.asked, person });
+  if (isRefusal(authors)) return { refusal: authors, person };
+  const invoked = await invokeAgain(deps.clusters, statement, { verb: statementVerb, args: argsOf(call) });
+  if (isRefusal(invoked)) return { refusal: invoked, person };
+  const [requestId, now, channelId] = [newRequestId(deps.random), deps.clock.now(), deps.channels.approvals];
+  const asking = { person, requestedAt: now, channelId, requestId, reason };
+  const digestKey = Buffer.from(deps.random(32)).toString("base64url");
+  const plan = await prepare(deps, portsFor(person, statement), { ...invoked, asking, digestKey });
+  if (isRefusal(plan)) return { refusal: plan, person };
+  const question = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  if (isRefusal(question)) return { refusal: question, person };
+  const decision = await decideNow(deps, question);
+  if (isRefusal(decision)) return { refusal: decision, person };
+  if (decision.kind === "deny") return { refusal: deniedTo(call, decision), person, question };
+  const made = await ask(deps, {
+    ...{ invoked, plan, question, decision, asking, reason, authors, digestKey, admits },
+    // `admits` tells a repetition: a mark of the delivery would stay when it refuses.
+    ...{ askedIn: { channelId, ts: null }, deliveryKey: `${statementVerb}:${requestId}` },
+  });
+  if (!("kind" in made)) return made;
+  return { refusal: isRefusal(made) ? made : refuse("busy", "It is being asked already.", "Send it again."), person };
+}
+
+function argsOf({ caller, asked, key }: Call): Readonly<Record<string, string>> {
+  const { action, risk, title, digest, parameters, body, callback } = asked;
+  return {
+    ...{ caller: caller.name, action, risk, title, parameters: canonicalJson(parameters), digest },
+    ...{ key, body: digestOf(body), ...(callback === null ? {} : { callback }) },
+  };
+}
+
+/** Whoever is not known could not be kept from approving. */
+async function authorsNamed(
+  { people }: Deps,
+  statements: Statements,
+  { authors, person }: Pick<Asked, "authors"> & { readonly person: Person },
+): Promise<readonly PersonRef[] | Refusal> {
+  const others = new Map<string, PersonRef>();
+  for (const who of authors) {
+    const author = await personNamed(people, statements, who);
+    if (isRefusal(author)) return author;
+    if (author.account.userId !== person.account.userId) others.set(author.account.userId, refOf(author));
+  }
+  return [...others.values()];
+}
+
+function deniedTo({ asked }: Call, { code, reason, rule }: Denial): Refusal {
+  if (code === "frozen")
+    return refuse(code, `${asked.action} is blocked by the freeze ${rule}: ${reason}`, "Until when: `/ops freezes`");
+  const signIn = code === "not-linked" || code === "groups-too-old";
+  const next = signIn ? "That person must sign in: `/ops login`" : "See “Rules” in docs/integrations/approval-service.md.";
+  return refuse(
+    code,
+    `The policy refuses ${asked.action} for ${asked.who}. ${reason}`,
+    `${rule && `Rule: ${rule}. `}${next}`,
+  );
+}
+
+/** `about` holds nothing that may be a credential. */
+export async function recordRefusal(
+  deps: Deps,
+  about: string,
+  { refusal, person, question }: NotMade,
+): Promise<Refusal> {
+  const event = plainEvent("request.refused", {
+    actor: person ?? null,
+    outcome: "refused",
+    details: {
+      ...{ command: `${statementVerb} ${about}`, refusal: refusal.code, says: refusal.message },
+      ...(question === undefined ? {} : { question: recordedQuestion(question) }),
+    },
+  });
+  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  deps.nudge();
+  return refusal;
+}

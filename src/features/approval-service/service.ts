@@ -1,0 +1,74 @@
+// All that a caller can do: ask, look at its own requests, wait for them, and withdraw them.
+import { parseRequestId } from "../../core/ids.ts";
+import type { Caller, Statements } from "../../core/ports/statements.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { callerKey, statementIn } from "../../core/records/statement.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
+import { transition } from "../../dispatch/request/transition.ts";
+import { type Sent, type Taken, take } from "./take.ts";
+
+export interface Waiting {
+  readonly forMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Each throws the store's faults. */
+export interface ApprovalService {
+  take(sent: Sent): Promise<Taken | Refusal>;
+  /** As soon as it has its statement, or else when the time is over. */
+  get(caller: Caller, id: string, waiting: Waiting): Promise<Request | Refusal>;
+  /** Doing it twice gives the same answer. */
+  withdraw(caller: Caller, id: string): Promise<Request | Refusal>;
+}
+
+/** The store is asked, since another replica may sign it. */
+const lookEveryMs = 250;
+
+export function approvalServiceOf(handling: Handling, statements: Statements): ApprovalService {
+  const { deps } = handling;
+  return {
+    take: (sent) => take(handling, statements, sent),
+    async get(caller, id, { forMs, signal }) {
+      const until = deps.clock.now() + forMs;
+      for (;;) {
+        const request = await own(deps, caller, id);
+        if (isRefusal(request) || request.statement !== undefined) return request;
+        if (deps.clock.now() >= until) return asHalted(request, await haltNow(deps));
+        await deps.clock.wait(lookEveryMs, signal);
+        if (signal.aborted) return request;
+      }
+    },
+    withdraw: (caller, id) => withdraw(deps, caller, id),
+  };
+}
+
+/** Somebody else's request is answered like one that never was. */
+async function own({ store }: Deps, { name }: Caller, typed: string): Promise<Request | Refusal> {
+  const id = parseRequestId(typed);
+  const request = id === null ? null : await store.requests.get(id);
+  if (request !== null && statementIn(request.plan)?.system === callerKey(name)) return request;
+  return refuse(
+    "no-such-request",
+    `The caller ${name} has no request ${id ?? "with such an id"}.`,
+    "Use the id that POST /approvals answered.",
+  );
+}
+
+async function withdraw(deps: Deps, caller: Caller, typed: string): Promise<Request | Refusal> {
+  const before = await own(deps, caller, typed);
+  if (isRefusal(before)) return before;
+  const says = `cancelled by the caller ${caller.name}`;
+  const also = async (_tx: unknown, next: Request) => (next.statement === undefined ? null : tooLate(next));
+  await transition(deps, before.id, { kind: "called-off", says }, { also });
+  const after = await own(deps, caller, typed);
+  return isRefusal(after) || after.statement?.decision === "withdrawn" ? after : tooLate(after);
+}
+
+function tooLate({ id, statement }: Request): Refusal {
+  const hint = `Read its statement: GET /approvals/${id}`;
+  if (statement === undefined) return refuse("execution-started", `${id} can't be withdrawn just now.`, hint);
+  return refuse("request-over", `${id} can't be withdrawn: its statement says “${statement.decision}”.`, hint);
+}

@@ -1,0 +1,92 @@
+// `POST /approvals` from its text on: one request for each idempotency key, within the caller's limits.
+import { parameterLines } from "../../changes/statement.ts";
+import { keyName } from "./model/verb.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { newNonce } from "../../core/ids.ts";
+import type { Caller, Statements } from "../../core/ports/statements.ts";
+import type { RequestReads } from "../../core/ports/store.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { openStates, type Request } from "../../core/records/request.ts";
+import { callerKey } from "../../core/records/statement.ts";
+import { readAsked, wrongKey } from "./model/asked.ts";
+import { credentialsIn, withCredentials } from "./model/credentials.ts";
+import { wrong } from "./model/strict-json.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { type Call, propose, recordRefusal } from "./propose.ts";
+
+export interface Sent {
+  readonly caller: Caller;
+  readonly body: string;
+  /** Without one, each call is a request of its own. */
+  readonly key: string | undefined;
+}
+
+export interface Taken {
+  readonly request: Request;
+  readonly isNew: boolean;
+}
+
+/** Durable when it resolves. */
+export async function take(handling: Handling, statements: Statements, sent: Sent): Promise<Taken | Refusal> {
+  const { deps } = handling;
+  const { caller, key = newNonce(deps.random) } = sent;
+  const asked = wrongKey(key) ?? readAsked(sent.body);
+  if (isRefusal(asked)) return asked;
+  const call = { caller, asked, key };
+  const known = await takenBefore(deps.store.requests, call);
+  if (known !== null) return known;
+  const unfit = deps.sealedBecause() ?? wrongCallback(call);
+  if (unfit !== null) return unfit;
+  const leak = await leakIn(handling, call);
+  if (leak !== null) return recordRefusal(deps, `caller=${caller.name}`, { refusal: leak });
+  const made = await propose(handling, call, { statements, admits: (tx) => whyNoMore(tx.requests, call) });
+  if (!("refusal" in made)) return { request: made, isNew: true };
+  // The same key may have come twice at once, also at another replica.
+  const meanwhile = await takenBefore(deps.store.requests, call);
+  return meanwhile ?? recordRefusal(deps, `caller=${caller.name} action=${asked.action} risk=${asked.risk}`, made);
+}
+
+async function takenBefore(requests: RequestReads, call: Call): Promise<Taken | Refusal | null> {
+  const [request] = await requests.list({ object: keyName(call.caller.name, call.key), limit: 1 });
+  if (request === undefined) return null;
+  return request.invocation.args.body === digestOf(call.asked.body) ? { request, isNew: false } : keyUsed(request);
+}
+
+function keyUsed({ id }: Request): Refusal {
+  return refuse(
+    "key-reused",
+    `This Idempotency-Key belongs to ${id}, which has another body.`,
+    "Send the same body again, or use a new key.",
+  );
+}
+
+/** In the transaction that stores the request, so that calls at the same time can't pass it together. */
+async function whyNoMore(requests: RequestReads, { caller, key }: Call): Promise<Refusal | null> {
+  const [first] = await requests.list({ object: keyName(caller.name, key), limit: 1 });
+  if (first !== undefined) return keyUsed(first);
+  const open = await requests.count({ states: openStates, object: callerKey(caller.name) });
+  if (open < caller.maxOpen) return null;
+  return refuse(
+    "busy",
+    `The caller ${caller.name} has ${open} open requests, and its limit is ${caller.maxOpen}.`,
+    "Wait until one ends, or withdraw one.",
+  );
+}
+
+function wrongCallback({ caller, asked: { callback } }: Call): Refusal | null {
+  if (callback === null || caller.callbacks.includes(callback)) return null;
+  return wrong(
+    `The callback is not among the addresses of the caller ${caller.name}.`,
+    caller.callbacks.length === 0 ? "It has none: poll instead." : `Send one of ${caller.callbacks.join(", ")}.`,
+  );
+}
+
+async function leakIn(handling: Handling, { asked, key }: Call): Promise<Refusal | null> {
+  // The callback is the admin's own text.
+  const { callback: _, ...body } = asked.body;
+  const found = credentialsIn({ ...body, "Idempotency-Key": key });
+  if (found.length > 0) return withCredentials(found);
+  // Keys that pass one by one may be redacted once the card joins them.
+  const joined = parameterLines(asked.parameters).flatMap((line) => credentialsIn(line, "the path of a parameter"));
+  return withCredentials(joined.length > 0 ? joined : await handling.credentialsIn(JSON.stringify(body, null, 1)));
+}

@@ -1,0 +1,57 @@
+// What a canary reads before it moves on: whether it is still allowed, and how its new version does.
+import { isEnough } from "../../approvals/policy/steps.ts";
+import type { PlannedCanary } from "../../core/records/canary.ts";
+import { numberAt, textAt } from "../../core/json/json.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Served } from "../../core/ports/gauge.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { decideAgain } from "../../dispatch/decide/decide-again.ts";
+import { denied } from "../../dispatch/decide/denied.ts";
+import { requesterOf, whyAnother } from "../../dispatch/decide/requester.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
+import { mayWrite } from "../../dispatch/execute/may-write.ts";
+import { whyNoMetrics } from "../runbooks/metric.ts";
+
+/** The requester as they are now, if the canary may go on. */
+export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
+  const how = { throughFreezes: goesThroughFreezes(deps, request) };
+  const person = (await mayWrite(deps, request, how)) ?? (await requesterOf(deps, request));
+  if (isRefusal(person)) return person;
+  const decision = whyAnother(request.requester, person) ?? (await decideAgain(deps, request, request.plan, how));
+  if (isRefusal(decision)) return decision;
+  if (decision.kind === "deny") return denied(decision, { verb: request.plan.verb });
+  if (isEnough(request.requirement, decision)) return person;
+  return refuse("not-eligible", "The policy now asks for more approvals.", "Request it again.");
+}
+
+interface Measuring {
+  readonly cluster: Cluster;
+  readonly route: ObjectRef;
+  readonly person: Person;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** A sentence says why nothing is known yet. `broken` needs no waiting. */
+export async function measure(
+  deps: Deps,
+  { workload: { name, uid, ...workload }, server: key }: PlannedCanary,
+  { cluster, route, person, ...range }: Measuring,
+): Promise<Served | string | { readonly broken: string }> {
+  const kind = await cluster.kindOfManifest("apps/v1", workload.kind);
+  if (isRefusal(kind)) return kind.message;
+  const ref = { ...route, kind, name, uid };
+  const live = await cluster.read(ref);
+  if (isRefusal(live)) return live.code === "cluster-unreachable" ? live.message : { broken: live.message };
+  if (textAt(live, "metadata", "uid") !== uid) return { broken: `${name} was deleted.` };
+  // Pods that are down report no errors.
+  if (numberAt(live, 0, "status", "readyReplicas") === 0) return { broken: `${name} has no ready pod.` };
+  const server = deps.systems.gauges().find((one) => one.key === key);
+  if (server === undefined) return { broken: `${key} is no longer configured.` };
+  const served = whyNoMetrics(deps, server, { person, query: "errors" }) ?? (await server.gauge.served(ref, range));
+  return isRefusal(served) ? served.message : (served ?? `${server.title} has no data on requests to ${name}.`);
+}

@@ -1,0 +1,12 @@
+// What the verbs about canaries are handed, for the person who typed them.
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+
+export interface Canaries {
+  /** Refuses while another request's canary runs on the route. */
+  whyTaken(route: ObjectRef, request: string | undefined): Promise<Refusal | null>;
+  /** The key of the cluster's Prometheus, if the policy lets the person read it. */
+  serverFor(cluster: string, instance: string | undefined): string | Refusal;
+  /** Stores the stop. A job then puts the weights back. */
+  stop(request: string): Promise<Refusal | null>;
+}

@@ -1,0 +1,66 @@
+// What the verbs about canaries are handed.
+import { checkOneCluster, viewOf } from "../../core/config/cluster-scope.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Canaries } from "./model/port.ts";
+import { refuse } from "../../core/refusal.ts";
+import { append } from "../../dispatch/append.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { whyNoMetrics } from "../runbooks/metric.ts";
+import { whyNotTheirs } from "../runbooks/steer.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { endEarly, whyTaken } from "../../dispatch/timed/record.ts";
+
+export function canariesPort(deps: Deps, person: Person): Canaries {
+  return {
+    whyTaken: (route, request) => whyTaken(deps.store.timed, route, request),
+    serverFor(cluster, instance) {
+      const [server, other] = deps.systems
+        .gauges()
+        .filter(
+          ({ name, clusters }) => name === (instance ?? name) && (clusters.length === 0 || clusters.includes(cluster)),
+        );
+      if (server === undefined)
+        return refuse(
+          "no-such-system",
+          `${cluster} has no Prometheus${instance === undefined ? "" : ` “${instance}”`}, so the bot can't check a canary.`,
+          "The bot's admin can add one to the configuration.",
+        );
+      const mixed = checkOneCluster(server.title, viewOf(server.clusterScope, cluster));
+      if (other === undefined) return whyNoMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
+      return refuse(
+        "bad-argument",
+        `Both ${server.title} and ${other.title} have metrics of ${cluster}.`,
+        `Name one: \`/ops canary ROUTE BACKEND --instance ${server.name}\``,
+      );
+    },
+    async stop(id) {
+      const refusal = await deps.store.transact(async (tx) => {
+        const timed = await tx.timed.get(id);
+        const request = timed?.canary === undefined ? null : await tx.requests.get(timed.id);
+        if (request === null || timed?.outcome !== null)
+          return refuse("request-over", `No canary is running as “${id}”.`, "See what runs: `/ops temporary`");
+        // A runbook's step was approved with the runbook.
+        const approved = request.requirement === null ? (request.under?.request ?? request.id) : request.id;
+        // The requester's name may belong to a private incident.
+        if ((await whyNotTheirs(tx, { ...request, request: approved }, person)) !== null)
+          return refuse(
+            "not-yours",
+            `Only its requester or its approvers can stop ${id}.`,
+            "To stop all changes: `/ops halt because REASON`",
+          );
+        if (timed.ending !== null) return null;
+        const details = { object: fullName(timed.object), says: `${person.name} stopped it.` };
+        await append(
+          tx,
+          { ...plainEvent("canary.stopped", { actor: person, details }), request: timed.id },
+          deps.channels.audit,
+        );
+        await endEarly(deps, tx, timed, details.says);
+        return null;
+      });
+      deps.nudge();
+      return refusal;
+    },
+  };
+}

@@ -1,0 +1,100 @@
+// The living message of a canary, and the plot at its end.
+import { type CanaryReading, type PlannedCanary, stepsText } from "../../core/records/canary.ts";
+import { listAt, mapAt, numberAt } from "../../core/json/json.ts";
+import {
+  type Attachment,
+  type Button,
+  bold,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Part,
+} from "../../core/messages/message.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { TimedChange } from "../../core/records/timed.ts";
+import { percentText } from "./verdict.ts";
+
+export const stopButton = (id: string): Button => ({
+  action: "run-command",
+  label: "Stop and go back",
+  style: "danger",
+  value: `canary stop ${id}`,
+});
+
+/** Does nothing for other timed changes. */
+export async function showCanary(tx: Tx, timed: TimedChange): Promise<void> {
+  const { id, canary, channelId, course, outcome } = timed;
+  if (canary === undefined || timed.write === "none") return;
+  const where = { to: { channelId, thread: null }, request: id, lane: "card" } as const;
+  await tx.outbox.put({ ...where, key: `canary:${id}`, living: true, message: canaryMessage(timed, canary) });
+  if (outcome === null || course === undefined || course.readings.every(({ errors }) => errors === null)) return;
+  const plot = plotOf(timed, canary, course.readings);
+  const said = message(plot.title, [{ kind: "small", text: [`${plot.title} in `, code(id)] }], [plot]);
+  await tx.outbox.put({ ...where, key: `canary-plot:${id}`, living: false, message: said });
+}
+
+function canaryMessage(timed: TimedChange, canary: PlannedCanary): Message {
+  const { id, title, course, ending, outcome } = timed;
+  const [icon, state] = stateOf(timed, canary);
+  const isRunning = ending === null && outcome === null;
+  return message(`${title}: ${state} (canary ${id})`, [
+    { kind: "heading", icon, text: title },
+    { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : endText(timed)}`] },
+    ...bar(timed, canary),
+    ...sparkline(course?.readings ?? [], canary),
+    ...(isRunning ? [{ kind: "buttons", buttons: [stopButton(id)] } as const] : []),
+    { kind: "small", text: [`${stepsText(canary)} · `, code(id)] },
+  ]);
+}
+
+export const endText = ({ ending, outcome, trouble }: TimedChange): string =>
+  [ending?.why, outcome?.says ?? trouble?.says].filter(Boolean).join(" ");
+
+function stateOf({ course, ending, outcome, trouble }: TimedChange, { steps }: PlannedCanary): readonly [Icon, string] {
+  const step = course?.step ?? 0;
+  if (outcome?.kind === "kept") return ["ok", "Passed"];
+  if (outcome?.kind === "undone") return ["undo", course?.next ? "Went back" : `Went back at ${steps[step]}%`];
+  if (outcome !== null) return ["warn", "No longer checked"];
+  if (trouble !== null) return ["stop", "NOT back yet"];
+  return ending === null ? ["run", `Step ${step + 1} of ${steps.length}`] : ["undo", "Going back"];
+}
+
+/** None once somebody else has set the weights. */
+function bar({ outcome, before, during }: TimedChange, { to, workload }: PlannedCanary): readonly Part[] {
+  if (outcome !== null && outcome.kind !== "kept" && outcome.kind !== "undone") return [];
+  const shares = listAt(outcome?.kind === "undone" ? before : during).map(
+    (rule) => numberAt(rule, 0, to) / Object.values(mapAt(rule)).reduce<number>((sum, one) => sum + Number(one), 0),
+  );
+  return [{ kind: "progress", done: Math.round(100 * Math.max(...shares)), total: 100, label: `to ${workload.name}` }];
+}
+
+const levels = "▁▂▃▄▅▆▇█";
+/** One line on a phone. */
+const pointsShown = 24;
+
+/** A picture would take an upload for each reading, so the running plot is text. */
+function sparkline(readings: readonly CanaryReading[], { maxErrorPercent }: PlannedCanary): readonly Part[] {
+  const values = readings.slice(-pointsShown).map(({ errors }) => errors);
+  if (values.every((value) => value === null)) return [];
+  const top = Math.max(maxErrorPercent / 100, ...values.map((value) => value ?? 0));
+  const line = values.map((value) => (value === null ? "·" : levels[Math.round((7 * value) / (top || 1))])).join("");
+  return [{ kind: "code", text: `Error rate, 0 to ${percentText(top)}\n${line}` }];
+}
+
+function plotOf({ as }: TimedChange, canary: PlannedCanary, readings: readonly CanaryReading[]): Attachment {
+  const title = `Error rate of ${canary.workload.name}`;
+  const margin = canary.everyMs / 10;
+  return {
+    ...{ name: "canary.png", title, text: "The plot can't be drawn. The canary's message has its figures." },
+    picture: {
+      ...{ title, unit: "share", zone: as.person.zone },
+      ...{ fromMs: (readings[0]?.at ?? 0) - margin, untilMs: (readings.at(-1)?.at ?? 0) + margin },
+      series: [{ name: canary.workload.name, points: readings.map(({ at, errors }) => [at, errors]) }],
+      moments: readings
+        .filter(({ percent }, index) => percent !== readings[index - 1]?.percent)
+        .map(({ at, percent }) => ({ atMs: at, says: `${percent}% of traffic` })),
+      bounds: [{ value: canary.maxErrorPercent / 100, says: "limit" }],
+    },
+  };
+}

@@ -1,0 +1,28 @@
+// Whether a canary's step has passed. What can't be known never passes.
+import { type CanaryCourse, type PlannedCanary, patienceMs } from "../../core/records/canary.ts";
+import type { Served } from "../../core/ports/gauge.ts";
+
+export interface Verdict {
+  readonly kind: "wait" | "pass" | "fail";
+  readonly says: string;
+}
+
+export const percentText = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
+
+/** `served` is a sentence where the requests are not known. */
+export function verdictOf(
+  { workload, everyMs, maxErrorPercent, minRequests }: PlannedCanary,
+  { writtenAt, countsFrom, now }: Pick<CanaryCourse, "writtenAt" | "countsFrom"> & { readonly now: number },
+  served: Served | string,
+): Verdict {
+  const isLate = now >= writtenAt + everyMs + patienceMs;
+  const open = (says: string): Verdict =>
+    isLate ? { kind: "fail", says: `The step was not confirmed in time. ${says}` } : { kind: "wait", says };
+  if (typeof served === "string") return open(served);
+  const count = Math.floor(served.count);
+  if (count < minRequests)
+    return open(`${workload.name} got ${count} of the ${minRequests} requests that the check needs.`);
+  const says = `${percentText(served.errors)} of ${count} requests to ${workload.name} failed. The limit is ${maxErrorPercent}%.`;
+  if (served.errors > maxErrorPercent / 100) return { kind: "fail", says };
+  return isLate || now < countsFrom + everyMs ? open(says) : { kind: "pass", says };
+}

@@ -1,0 +1,46 @@
+// The port of routine checks: the policy's word on the verbs behind them, risk facts, and what was reported before.
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { podRisks } from "../../approvals/risks/pods.ts";
+import { rbacRisks } from "../../approvals/risks/rbac.ts";
+import { collectionPath } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Checks } from "../../core/ports/checks.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { exactTarget } from "../../dispatch/parse/invoke.ts";
+import { questionOfRead } from "../../dispatch/plan/question.ts";
+
+export function checksPort(
+  deps: Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store">,
+  person: Person,
+): Checks {
+  return {
+    denies(verb, places, typed = {}) {
+      const action = deps.verbs.get(verb);
+      if (action?.kind !== "read") throw new Error(`${verb} is not a verb that reads`);
+      const [place] = places;
+      const target = action.params.target && place && place.kind !== "system" ? exactTarget(place) : null;
+      const invocation = { verb, args: target === null ? typed : { ...typed, target } };
+      const asked = { person, now: deps.clock.now(), dryRun: false };
+      const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, asked, places);
+      const decision = decidePolicy(deps.policy(), question);
+      if (decision.kind !== "deny") return null;
+      return decision.rule === ""
+        ? `No policy rule allows “${verb}”.`
+        : `The policy rule ${decision.rule} denies “${verb}”.`;
+    },
+    risksOf(object, after) {
+      const path = collectionPath(object.kind, object.namespace);
+      const call = {
+        method: "POST",
+        path,
+        query: {},
+        contentType: "application/json",
+        body: after,
+        guard: "create",
+      } as const;
+      const creation = { kind: "object", operation: "create", object, call, before: null, after } as const;
+      return [...podRisks(creation), ...rbacRisks(creation)];
+    },
+    memory: (id) => deps.store.checks.get(id),
+  };
+}

@@ -1,0 +1,20 @@
+// Findings become known when their digest is sent, and not when they are found.
+import type { Message } from "../../core/messages/message.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+
+/** Call it in the transaction that posts the message: a crash then never swallows a new finding. */
+export async function rememberIn(tx: Tx, { remember, ...said }: Message): Promise<Message> {
+  if (remember !== undefined) await tx.checks.put(remember);
+  return said;
+}
+
+/** For a person who waits. They get the answer even when the database can't be written. */
+export async function rememberNow({ store, log }: Pick<Deps, "store" | "log">, answer: Message): Promise<Message> {
+  try {
+    return await store.transact((tx) => rememberIn(tx, answer));
+  } catch (error) {
+    log.error("findings could not be remembered", { error: error instanceof Error ? error : undefined });
+    return answer;
+  }
+}

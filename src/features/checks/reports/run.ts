@@ -1,0 +1,113 @@
+// A report: a command that the bot types by itself as an account, and whose answer it posts.
+
+import { accountPerson } from "../../../core/account.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import type { AccountConfig, ReportConfig } from "../../../core/config/config.ts";
+import { code, type Message, message } from "../../../core/messages/message.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Job } from "../../../core/ports/store.ts";
+import type { Reply } from "../../../core/ports/surface.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { append } from "../../../dispatch/append.ts";
+import { rememberIn } from "../remember.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { type Handling, replyAs } from "../../../dispatch/handle.ts";
+import { isFirst } from "../../../dispatch/once.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import { plainEvent } from "../../../dispatch/record.ts";
+import { reportJob, timesAround } from "./times.ts";
+
+/** What an outage kept from coming still comes within this; nobody reads an older one as news. */
+const lateMs = 3_600_000;
+/** The next one is a month away. */
+const monthlyLateMs = 24 * lateMs;
+
+/** Answer, record and the mark that it came are one transaction: a kill before it has it typed again, and after it nothing. */
+export async function runReport(
+  handling: Handling,
+  job: Job,
+  signal: AbortSignal,
+): Promise<undefined | { readonly againAt: number }> {
+  const { deps } = handling;
+  const { accounts, reports } = deps.inForce();
+  const now = deps.clock.now();
+  const report = reports.find((one) => reportJob(one, now).id === job.id);
+  const account = accounts.find(({ name }) => name === report?.account);
+  if (report === undefined || account === undefined) return undefined;
+  const { last: due, next } = timesAround(report, now);
+  if (now - due > (report.dayOfMonth === undefined ? lateMs : monthlyLateMs)) return { againAt: next };
+  await clustersRead(deps, signal);
+  if (signal.aborted) return { againAt: now };
+  await post(handling, { report, account, due });
+  return { againAt: next };
+}
+
+/** Right after a start the answer would only be that clusters are being read. One that is away is not waited for longer. */
+async function clustersRead({ clusters, clock }: Pick<Deps, "clusters" | "clock">, signal: AbortSignal): Promise<void> {
+  const isCold = (): boolean =>
+    clusters.all().some(({ name }) => clusters.get(name)?.overview({ kind: "cluster" }) === null);
+  for (let seconds = 0; seconds < 60 && !signal.aborted && isCold(); seconds += 1) await clock.wait(1_000, signal);
+}
+
+interface Due {
+  readonly report: ReportConfig;
+  readonly account: AccountConfig;
+  readonly due: number;
+}
+
+async function post(handling: Handling, { report, account, due }: Due): Promise<void> {
+  const { deps } = handling;
+  const { name, command } = report;
+  const person = accountPerson(account, report.timeZone);
+  const key = `report:${name}:${due}`;
+  const channelId = await deps.channelId(report.channel);
+  const reply = isRefusal(channelId) ? null : await typed(handling, { person, command, channelId, key });
+  const refused = isRefusal(channelId) ? channelId : reply?.kind === "refusal" ? reply.refusal : null;
+  const event = plainEvent("report.posted", {
+    actor: person,
+    ...(isRefusal(channelId) ? {} : { channel: channelId }),
+    outcome: refused === null ? "ok" : "refused",
+    details: { report: name, command, due, ...(refused && { refusal: refused.code, says: refused.message }) },
+  });
+  await deps.store.transact(async (tx) => {
+    if (!(await isFirst(tx, key, deps.clock))) return;
+    await append(tx, event, deps.channels.audit);
+    if (isRefusal(channelId) || reply === null) return;
+    const to = { channelId, thread: null };
+    const said = headed(await rememberIn(tx, answerOf(reply)), { report, person });
+    await tx.outbox.put({ key, living: false, to, message: said, request: null, lane: "answer" });
+  });
+  deps.nudge();
+}
+
+interface Typed {
+  readonly person: Person;
+  readonly command: string;
+  readonly channelId: string;
+  readonly key: string;
+}
+
+async function typed(handling: Handling, { person, command, channelId, key }: Typed): Promise<Reply> {
+  const parsed = parse(command, handling.deps.verbs);
+  if (isRefusal(parsed)) return { kind: "refusal", refusal: parsed };
+  const origin = { account: person.account, channelId, threadTs: null, surface: "slash", deliveryKey: key } as const;
+  return replyAs(handling, { origin, text: command, document: null }, { parsed, person });
+}
+
+function answerOf(reply: Reply): Message {
+  if (reply.kind === "message") return reply.message;
+  if (reply.kind === "refusal") return refusalMessage(reply.refusal);
+  throw new Error(`a command that only reads was answered with ${reply.kind}`);
+}
+
+function refusalMessage({ message: says, hint }: Refusal): Message {
+  return message(says, [{ kind: "text", icon: "warn", text: [...sentence(says), " ", ...sentence(hint)] }]);
+}
+
+function headed(
+  said: Message,
+  { report, person }: { readonly report: ReportConfig; readonly person: Person },
+): Message {
+  const text = [`${person.name}: `, code(`/ops ${report.command}`)];
+  return { ...said, summary: `${person.name}: ${said.summary}`, parts: [{ kind: "small", text }, ...said.parts] };
+}

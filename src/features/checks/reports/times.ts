@@ -1,0 +1,42 @@
+// When a report comes: at a time of the week or the month, by the clocks of its zone, each time once.
+import type { ReportConfig } from "../../../core/config/config.ts";
+import { noRequest } from "../../../core/ids.ts";
+import type { Job } from "../../../core/ports/store.ts";
+import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
+
+type Times = Pick<ReportConfig, "days" | "dayOfMonth" | "atMinute" | "timeZone">;
+
+const dayMs = 86_400_000;
+const minuteMs = 60_000;
+
+/**
+ * The newest time until now, and the first one after it. A local time that the clocks skip is the first that they show after it; of
+ * one that they show twice, it is the first.
+ */
+export function timesAround(
+  { days, dayOfMonth, atMinute, timeZone }: Times,
+  now: number,
+): { last: number; next: number } {
+  const { year, month, day } = zonedAt(now, timeZone);
+  const today = Date.UTC(year, month - 1, day);
+  // Day 0 is the last day of the month before.
+  const inMonth = (index: number) => Math.min(Date.UTC(year, index, dayOfMonth), Date.UTC(year, index + 1, 0));
+  const midnights =
+    dayOfMonth !== undefined
+      ? [month - 2, month - 1, month].map(inMonth)
+      : Array.from({ length: 19 }, (_, index) => today + (index - 9) * dayMs).filter((midnight) =>
+          days.includes(new Date(midnight).getUTCDay() || 7),
+        );
+  const times = midnights.map((midnight) => reachedAt(midnight + atMinute * minuteMs, timeZone));
+  return {
+    last: Math.max(...times.filter((time) => time <= now)),
+    next: Math.min(...times.filter((time) => time > now)),
+  };
+}
+
+/** Named by its times too: after a change of them it is another job, and what the earlier one missed is nobody's. */
+export function reportJob(report: ReportConfig, now: number): Job {
+  const { name, days, dayOfMonth, atMinute, timeZone } = report;
+  const id = `report:${name}:${dayOfMonth === undefined ? days.join() : `day-${dayOfMonth}`}@${atMinute}@${timeZone}`;
+  return { id, kind: "report", request: noRequest, dueAt: timesAround(report, now).next };
+}

@@ -1,0 +1,48 @@
+// `POST /github`. A delivery only names a run: the bot reads the rest from GitHub, and never calls an address from the body.
+
+import { digestOfText } from "../../core/json/digest.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { NamedGate } from "../../core/ports/pipelines.ts";
+import { readJson } from "../../core/json/read-json.ts";
+import type { Delivery } from "./job.ts";
+import { plain, type Route } from "../../core/http/route.ts";
+
+export interface GithubWebhook {
+  gates(): readonly NamedGate[];
+  /** Durable when it resolves. */
+  take(delivery: Delivery): Promise<void>;
+}
+
+const signatureHeader = "x-hub-signature-256";
+const unsigned = () => plain(401, "the signature is missing or wrong\n");
+
+export function githubRoute({ gates, take }: GithubWebhook): Route {
+  return {
+    method: "POST",
+    path: "/github",
+    maxBodyBytes: 1024 * 1024,
+    refuses(headers) {
+      if (gates().every(({ isSigned }) => isSigned === null))
+        return plain(404, "the webhook is off: see webhookSecretEnv of github-actions in the configuration\n");
+      return headers.has(signatureHeader) ? null : unsigned();
+    },
+    async answer({ headers, body }) {
+      const signed = gates().filter(({ isSigned }) => isSigned?.(body, headers.get(signatureHeader) ?? ""));
+      if (signed.length === 0) return unsigned();
+      if (headers.get("x-github-event") !== "deployment_protection_rule") return plain(200, "ignored\n");
+      const read = readJson(body);
+      if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
+      // The run's id stands nowhere else in the event.
+      const callback = read.kind === "json" ? textAt(read.value, "deployment_callback_url") : "";
+      const [, named, run] =
+        /\/repos\/([^/]+\/[^/]+)\/actions\/runs\/(\d{1,15})\/deployment_protection_rule$/.exec(callback) ?? [];
+      if (named === undefined) return plain(400, "the body is not JSON with a deployment_callback_url\n");
+      for (const { instance, repositories } of signed) {
+        const repository = repositories.find((one) => one.toLowerCase() === named.toLowerCase());
+        if (repository !== undefined)
+          await take({ instance, repository, run: Number(run), digest: digestOfText(body) });
+      }
+      return plain(202, "accepted\n");
+    },
+  };
+}

@@ -1,0 +1,80 @@
+// Compares the deployments that wait in GitHub with the stored requests. A webhook only makes that happen sooner.
+import { noRequest } from "../../core/ids.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { gatesIn, type NamedGate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
+import type { Job } from "../../core/ports/store.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { offerKey, propose } from "./propose.ts";
+import { reject } from "./reject.ts";
+import { endedUnapproved, requestFor } from "../../dispatch/request/deployments.ts";
+
+export interface Delivery {
+  readonly instance: string;
+  readonly repository: string;
+  readonly run: number;
+  /** Of the body. GitHub's delivery id is not signed. */
+  readonly digest: string;
+}
+
+/** The id is `deployments:INSTANCE:REPOSITORY`; a delivery adds `:RUN:DIGEST`. */
+function jobOf(parts: readonly (string | number)[], dueAt: number): Job {
+  return { id: ["deployments", ...parts].join(":"), kind: "deployments", request: noRequest, dueAt };
+}
+
+/** Due at once, so that a start finds what was missed during an outage. */
+export async function pollDeployments({
+  store,
+  clock,
+  systems,
+}: Pick<Deps, "store" | "clock" | "systems">): Promise<void> {
+  const jobs = gatesIn(systems).flatMap(({ instance, repositories }) =>
+    repositories.map((one) => jobOf([instance, one], clock.now())),
+  );
+  if (jobs.length === 0) return;
+  await store.transact(async (tx) => {
+    for (const job of jobs) await tx.jobs.put(job);
+  });
+}
+
+/** Durable when it resolves. */
+export async function takeDelivery(deps: Deps, { instance, repository, run, digest }: Delivery): Promise<void> {
+  const job = jobOf([instance, repository, run, digest], deps.clock.now());
+  await deps.store.transact(async (tx) => {
+    if (await isFirst(tx, job.id, deps.clock)) await tx.jobs.put(job);
+  });
+  deps.nudge();
+}
+
+export async function lookAtDeployments(
+  handling: Handling,
+  job: Job,
+  signal: AbortSignal,
+): Promise<undefined | { againAt: number }> {
+  const { deps } = handling;
+  const [, instance, repository = "", run] = job.id.split(":");
+  const gate = gatesIn(deps.systems).find((one) => one.instance === instance);
+  if (gate === undefined || !gate.repositories.includes(repository)) return undefined;
+  for (const one of await gate.waiting(repository, run === undefined ? undefined : Number(run))) {
+    if (signal.aborted || deps.sealedBecause() !== null) break;
+    if (isRefusal(one)) deps.log.warn("waiting deployments could not be read", { repository, says: one.message });
+    else await advance(handling, gate, one);
+  }
+  return run === undefined ? { againAt: deps.clock.now() + gate.pollEveryMs } : undefined;
+}
+
+async function advance(handling: Handling, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
+  const { deps } = handling;
+  const request = await requestFor(deps.store.requests, deployment.key);
+  if (request !== undefined) {
+    const why = `Request ${request.id} ended as ${request.state}.`;
+    if (endedUnapproved(request)) await reject(deps, gate, { deployment, request, why });
+    return;
+  }
+  const offer = await deps.store.outbox.sent(offerKey(deployment));
+  if (offer === null) return propose(handling, gate, deployment);
+  if (deps.clock.now() >= offer.sentAt + gate.adoptWithinMs)
+    await reject(deps, gate, { deployment, why: `Nobody adopted it within ${durationText(gate.adoptWithinMs)}.` });
+}

@@ -1,0 +1,84 @@
+// A waiting deployment becomes the request of whoever triggered it. Otherwise it is offered for a person to adopt.
+import { sentence } from "../../core/verbs/command-text.ts";
+import { bold, code, type Message, message } from "../../core/messages/message.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { deploymentName, type NamedGate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { type Handling, replyAs } from "../../dispatch/handle.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+
+export const offerKey = ({ key }: WaitingDeployment): string => `adopt:${key}`;
+
+/** Nothing is to be offered after these: the next poll looks again. */
+const passing: ReadonlySet<Refusal["code"]> = new Set([
+  "target-unreachable",
+  "identity-unknown",
+  "freezes-unknown",
+  "gate-closed",
+  "already-so",
+]);
+
+export async function propose(handling: Handling, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
+  const { deps } = handling;
+  const { userId, login, key } = deployment;
+  const command = `${deployment.command} --instance ${gate.instance}`;
+  let why = `No known person triggered it. GitHub names ${login}.`;
+  if (userId !== null) {
+    const refusal = await requestAs(handling, { userId, command, key });
+    if (refusal === null || passing.has(refusal.code)) return;
+    why = `It could not be requested for ${login}. ${refusal.message}`;
+  }
+  await deps.store.transact(async (tx) => {
+    if (!(await isFirst(tx, offerKey(deployment), deps.clock))) return;
+    await tx.outbox.put({
+      key: offerKey(deployment),
+      living: true,
+      request: null,
+      lane: "answer",
+      to: { channelId: deps.channels.approvals, thread: null },
+      message: offer(deployment, gate, { why, command }),
+    });
+  });
+  deps.nudge();
+}
+
+async function requestAs(
+  handling: Handling,
+  { userId, command, key }: Record<"userId" | "command" | "key", string>,
+): Promise<Refusal | null> {
+  const { people, verbs, channels } = handling.deps;
+  const person = await people.person(userId);
+  if (isRefusal(person)) return person;
+  const parsed = parse(command, verbs);
+  if (isRefusal(parsed)) return parsed;
+  const origin = {
+    account: person.account,
+    channelId: channels.approvals,
+    threadTs: null,
+    surface: "slash",
+    deliveryKey: key,
+  } as const;
+  const reply = await replyAs(handling, { origin, text: command, document: null }, { parsed, person });
+  return reply.kind === "refusal" ? reply.refusal : null;
+}
+
+function offer(
+  deployment: WaitingDeployment,
+  { adoptWithinMs }: NamedGate,
+  { why, command }: Record<"why" | "command", string>,
+): Message {
+  const title = `A deployment needs a requester: ${deploymentName(deployment)}`;
+  return message(title, [
+    { kind: "text", icon: "wait", text: [bold(title)] },
+    { kind: "text", text: sentence(why) },
+    {
+      kind: "text",
+      text: [
+        `If you adopt it, you are the requester and others approve. If nobody does within ${durationText(adoptWithinMs)}, it is rejected.`,
+      ],
+    },
+    { kind: "buttons", buttons: [{ action: "run-command", label: "Adopt", value: command }] },
+    { kind: "small", text: ["With a reason: ", code(`/ops ${command} because REASON`)] },
+  ]);
+}

@@ -1,0 +1,98 @@
+// `POST /alertmanager`. Alertmanager repeats a delivery after a 5xx, and gives it up after a 4xx.
+
+import { createHash, timingSafeEqual } from "node:crypto";
+import type { SentAlert } from "../../core/records/alert.ts";
+import { firedAlert } from "../../core/records/alert.ts";
+import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import { digestOfText } from "../../core/json/digest.ts";
+import type { Json } from "../../core/json/json.ts";
+import { at, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { jsonLimits } from "../../core/json/read-json.ts";
+import { readLargeJson } from "../../core/json/read-large-json.ts";
+import { mapInSlices } from "../../core/async/turns.ts";
+import type { Route } from "../../core/http/route.ts";
+import { plain } from "../../core/http/route.ts";
+
+export interface AlertWebhook {
+  /** null: the webhook is off. */
+  token(): string | null;
+  /** The servers that an alert may come from. */
+  senders(): readonly ClusterScope[];
+  /** Durable when it resolves. */
+  take(alerts: readonly SentAlert[]): Promise<void>;
+}
+
+const alertsMost = 20_000;
+const maxLabels = 1_000;
+
+export function alertRoute({ token, senders, take }: AlertWebhook): Route {
+  const hash = (text: string) => createHash("sha256").update(text).digest();
+  return {
+    method: "POST",
+    path: "/alertmanager",
+    maxBodyBytes: 32 * 1024 * 1024,
+    refuses(headers) {
+      const wanted = token();
+      if (wanted === null) return plain(404, "the webhook is off: see incidents.alerts in the configuration\n");
+      const given = /^Bearer +(.+)$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";
+      return timingSafeEqual(hash(given), hash(wanted)) ? null : plain(401, "the bearer token is missing or wrong\n");
+    },
+    async answer({ body }) {
+      const alerts = await readDelivery(body, senders());
+      if (typeof alerts === "string") return plain(400, `${alerts}\n`);
+      await take(alerts);
+      return plain(200, "ok\n");
+    },
+  };
+}
+
+/** The alerts, or what is wrong. Source: prometheus.io/docs/alerting/latest/configuration, webhook_config. */
+export async function readDelivery(
+  body: string,
+  senders: readonly ClusterScope[],
+): Promise<readonly SentAlert[] | string> {
+  const json = await readLargeJson(body.trim(), jsonLimits.alerts);
+  if (json.kind !== "json") return `the body ${json.problem}`;
+  const delivery = json.value;
+  if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
+  const all = listAt(delivery, "alerts");
+  if (all.length > alertsMost)
+    return `the body has ${all.length} alerts, and the limit is ${alertsMost}: set max_alerts`;
+  const read = await mapInSlices(all, (one) => readAlert(one, senders));
+  const wrong = read.findIndex((one) => typeof one === "string");
+  const group = {
+    key: digestOfText(textAt(delivery, "groupKey")),
+    isTruncated: numberAt(delivery, 0, "truncatedAlerts") > 0,
+  };
+  return wrong === -1 ? (read as SentAlert[]).map((one) => ({ ...one, group })) : `alerts[${wrong}] ${read[wrong]}`;
+}
+
+function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | string {
+  const status = textAt(alert, "status").toLowerCase();
+  if (status !== "firing" && status !== "resolved") return "has no status “firing” or “resolved”";
+  const startsAt = textAt(alert, "startsAt");
+  const since = Date.parse(startsAt);
+  if (Number.isNaN(since) || !/T.*(Z|[+-]\d\d:\d\d)$/i.test(startsAt))
+    return "has no startsAt such as 2026-12-24T14:02:00Z";
+  const crowded = ["labels", "annotations"].find((key) => Object.keys(mapAt(alert, key)).length > maxLabels);
+  if (crowded !== undefined) return `has more than ${maxLabels} ${crowded}`;
+  const texts = (key: string) =>
+    Object.fromEntries(Object.keys(mapAt(alert, key)).map((name) => [name, textAt(alert, key, name)]));
+  const labels = texts("labels");
+  const given = textAt(alert, "fingerprint");
+  // Alertmanager before 0.19 sends none.
+  const fingerprint = /^\w{1,64}$/.test(given) ? given : digestOfText(JSON.stringify(Object.entries(labels).sort()));
+  return {
+    key: `${fingerprint}@${since}`,
+    isFiring: status === "firing",
+    alert: firedAlert(
+      {
+        labels,
+        annotations: texts("annotations"),
+        since,
+        generatorUrl: textAt(alert, "generatorURL"),
+      },
+      senders,
+    ),
+  };
+}

@@ -1,0 +1,21 @@
+// The channel that an incident left when it was made private is archived with the private one.
+import { changeIncident } from "./record/store-step.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import type { TaskHandler } from "./jobs.ts";
+
+/** Not at the move: the bot has messages to reduce there, and Slack lets nobody edit in an archived channel. */
+export const archivePublicRoom: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {
+  if (endedAt === null) return undefined;
+  const due = endedAt + deps.inForce().incidents.archiveAfterMs;
+  if (due > deps.clock.now()) return { againAt: due };
+  await changeIncident(deps, { id, actor: null }, async (incident, tx) =>
+    (await isFirst(tx, `archive-public:${id}`, deps.clock))
+      ? { incident, happened: [{ kind: "setting", text: "The bot archives the earlier public channel." }] }
+      : null,
+  );
+  for (const channelId of formerChannels) {
+    const refusal = await deps.rooms.archive(channelId);
+    if (refusal !== null) deps.log.warn("a channel was not archived", { incident: id, why: refusal.message });
+  }
+  return undefined;
+};

@@ -1,0 +1,78 @@
+// Compares the alerts of open incidents with Alertmanager's own list. The webhook says nothing while an alert is silenced.
+
+import { fingerprintOf, startOf } from "../../core/records/alert.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import type { IncidentReads } from "../../core/ports/incidents.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { alertSources, hasEnded, type Listing, listAlerts } from "./record/alert-sources.ts";
+import { ongoingIncidents } from "./record/find.ts";
+import type { AlertNews, BegunAlert } from "./alert-news.ts";
+import { alertCheckJobs, isAbout, setTruncatedGroups, storeNews, withTaking } from "./take-alerts.ts";
+
+const checkEveryMs = 30_000;
+
+/** For incidents whose alerts were stored before an Alertmanager was configured. */
+export async function startAlertChecks(deps: Deps): Promise<void> {
+  for (const job of alertCheckJobs(deps))
+    if ((await withAlerts(deps)).length > 0) await deps.store.transact((tx) => tx.jobs.put(job));
+}
+
+const withAlerts = async ({ store }: Deps) => (await ongoingIncidents(store)).filter(({ alerts }) => alerts.all > 0);
+
+/** It goes on without open incidents too, since one may be reopened. */
+export async function checkAlerts(deps: Deps): Promise<undefined | { readonly againAt: number }> {
+  if (deps.inForce().incidents.alerts === undefined || alertSources(deps).length === 0) return undefined;
+  const incidents = await withAlerts(deps);
+  const listing = incidents.length === 0 ? null : await listAlerts(deps);
+  if (listing !== null) for (const incident of incidents) await correct(deps, incident, listing);
+  return { againAt: deps.clock.now() + checkEveryMs };
+}
+
+async function correct(deps: Deps, seen: Incident, listing: Listing): Promise<void> {
+  const { begun, ended, updated } = await differences(deps.store.incidents, seen, listing);
+  const isQuiet = await isQuietAfterTruncation(deps, seen, listing);
+  if (begun.length + ended.length + updated.length === 0 && !isQuiet) return;
+  await withTaking(deps, async (taking) => {
+    const incident = await taking.tx.incidents.get(seen.id);
+    if (incident === null || !isOngoing(incident)) return;
+    if (isQuiet && incident.revision === seen.revision) await setTruncatedGroups(taking, incident.id, []);
+    await storeNews(taking, await differences(taking.tx.incidents, incident, listing));
+  });
+  deps.nudge();
+}
+
+async function differences(
+  incidents: IncidentReads,
+  { id, isPrivate }: Incident,
+  listing: Listing,
+): Promise<AlertNews> {
+  const all = await incidents.alertsOf(id);
+  // What the webhook has brought since the bot asked is newer than the list.
+  const newer = new Set(all.filter(({ heardAt }) => heardAt > listing.askedAt).map(fingerprintOf));
+  const known = all.filter((one) => !newer.has(fingerprintOf(one)));
+  const firing = known.filter(({ isFiring }) => isFiring);
+  const updated = all.flatMap((one) => {
+    const listed = one.isFiring ? listing.firing.get(fingerprintOf(one)) : undefined;
+    const isNews = listed !== undefined && listed.listedBy !== one.listedBy;
+    return isNews ? [{ ...one, name: listed.alert.name, listedBy: listed.listedBy }] : [];
+  });
+  const ended = firing.filter((one) => hasEnded(one, listing)).map((one) => ({ ...one, heardAt: listing.askedAt }));
+  // A private incident takes no alerts: an outage must not hide in it.
+  const back = known.filter((one) => !isPrivate && !one.isFiring && listing.firing.has(fingerprintOf(one)));
+  const counted = new Set((await incidents.firing(back.map(fingerprintOf))).map(fingerprintOf));
+  const begun = [...Map.groupBy(back, fingerprintOf)].flatMap(([fingerprint, starts]): BegunAlert[] => {
+    const listed = listing.firing.get(fingerprint);
+    if (listed === undefined || counted.has(fingerprint)) return [];
+    return [{ ...listed, firedIn: id, isCounted: starts.some((one) => startOf(one) === startOf(listed)) }];
+  });
+  return { begun, ended, updated };
+}
+
+/** The alerts that were left out are not stored, so nothing about the service may be listed any more. */
+async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: Listing): Promise<boolean> {
+  if ((incident.truncatedGroups ?? []).length === 0 || !listing.isComplete) return false;
+  if ([...listing.firing.values()].some(({ alert }) => isAbout(incident, alert))) return false;
+  const known = await deps.store.incidents.alertsOf(incident.id);
+  return known.some((one) => hasEnded(one, listing));
+}

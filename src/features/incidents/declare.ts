@@ -1,0 +1,73 @@
+// A person declares an incident. It is stored before anything is asked of Slack, and jobs do the rest.
+import type { Asking } from "../../core/verbs/action.ts";
+import type { SeveritySource } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import type { Person } from "../../core/person.ts";
+import { refOf } from "../../core/person.ts";
+import type { Declaration, Incidents } from "../../core/ports/incidents.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isAboutTheSame, mostOngoing, openIncident } from "./model/open.ts";
+import type { Occasion } from "./model/step.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { ongoingIncidents } from "./record/find.ts";
+import { storeStep } from "./record/store-step.ts";
+import { namedService, serviceInTitle } from "./service.ts";
+
+export function occasionOf(deps: Deps, by: Person): Occasion {
+  return { by: refOf(by), now: deps.clock.now(), config: deps.inForce().incidents };
+}
+
+/** A channel that the bot can't find must not keep an incident from opening. */
+export async function announcementChannel(deps: Deps, otherwise: string): Promise<string> {
+  const { channel } = deps.inForce().incidents;
+  const found = channel === undefined ? otherwise : await deps.channelId(channel);
+  if (!isRefusal(found)) return found;
+  deps.log.warn("incidents.channel was not found", { why: found.message });
+  return otherwise;
+}
+
+export async function declareIncident(
+  deps: Deps,
+  declaration: Declaration,
+  asking: Asking,
+): ReturnType<Incidents["declare"]> {
+  const { title, on, severity, isNew } = declaration;
+  const { person: actor, incident: here } = asking;
+  // What is said in a private incident stays private.
+  const isPrivate = declaration.isPrivate || here?.isPrivate === true;
+  if (!isNew && here !== undefined && isOngoing(here) && !here.isDrill) return { incident: here, isNew: false };
+  const channel = await deps.people.channel(asking.channelId);
+  // Nobody else reads a direct message, and the channel of an incident is archived one day.
+  const isSeen = !isRefusal(channel) && !channel.isDirect && channel.isOurs !== true;
+  const [service, announcedIn] = await Promise.all([
+    on === undefined ? serviceInTitle(deps, title, asking) : namedService(deps, on, asking),
+    isPrivate ? null : announcementChannel(deps, isSeen ? asking.channelId : deps.channels.approvals),
+  ]);
+  if (isRefusal(service)) return service;
+  // Whoever holds the bot's token can write a button, so a pressed severity gives no powers.
+  const severityBy: SeveritySource =
+    asking.isPressed === true ? { kind: "proposed" } : { kind: "person", person: refOf(actor) };
+  const declared = {
+    title,
+    service,
+    announcedIn,
+    isPrivate,
+    ...(severity === undefined ? {} : { severity, severityBy }),
+  };
+  return deps.store.transact(async (tx) => {
+    const open = await ongoingIncidents(tx);
+    const same =
+      isNew || isPrivate
+        ? undefined
+        : open.find((one) => !one.isPrivate && !one.isDrill && isAboutTheSame(one, declared));
+    if (same !== undefined) return { incident: same, isNew: false };
+    if (open.length >= mostOngoing)
+      return refuse(
+        "over-limit",
+        `${open.length} incidents are open, and the limit is ${mostOngoing}.`,
+        `Resolve or merge some, such as the oldest: \`/ops incident show ${open.at(-1)?.id}\``,
+      );
+    const step = openIncident(await tx.incidents.nextId(), declared, occasionOf(deps, actor));
+    return { incident: await storeStep(deps, tx, step, { actor, before: null }), isNew: true };
+  });
+}

@@ -1,0 +1,49 @@
+// An alert that joined a drill opens no incident of its own. If it outlasts the drill, it moves to a real one.
+
+import { accountPerson } from "../../../core/account.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import type { TimedChange } from "../../../core/records/timed.ts";
+import { realIncidentOn, settleMs } from "../model/drill.ts";
+import { openIncident } from "../model/open.ts";
+import { notice } from "../model/words.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { ongoingIncidents } from "../record/find.ts";
+import { changeIncident, storeStep } from "../record/store-step.ts";
+import { announcementChannel, occasionOf } from "../declare.ts";
+
+/** True when no alert of the ended drill fires any more. */
+export async function handOverAlerts(
+  deps: Deps,
+  { id, endedAt, alerts }: Incident,
+  { object, as }: TimedChange,
+): Promise<boolean> {
+  if (endedAt === null) return false;
+  if (alerts.firing === 0) return true;
+  if (deps.clock.now() < endedAt + settleMs) return false;
+  const { accounts, incidents: config } = deps.inForce();
+  const account = accounts.find(({ name }) => name === config.alerts?.account);
+  const occasion = occasionOf(deps, account === undefined ? as.person : accountPerson(account, config.timeZone));
+  const announcedIn = await announcementChannel(deps, deps.channels.approvals);
+  await changeIncident(deps, { id, actor: null }, async (drill, tx) => {
+    if (drill.alerts.firing === 0) return null;
+    const open = (await ongoingIncidents(tx)).filter(({ isPrivate }) => !isPrivate);
+    const before = realIncidentOn(open, object) ?? null;
+    const declared = {
+      ...{ title: `Alerts of ${object.name} still fire`, service: drill.service, severity: drill.severity },
+      announcedIn,
+    };
+    const { incident: real, happened = [] } =
+      before === null ? openIncident(await tx.incidents.nextId(), declared, occasion) : { incident: before };
+    const text = `Alerts still fire after the drill ${id}. They now belong to ${real.id}, which is a real incident.`;
+    const moved = { kind: "alert", text } as const;
+    const says = [notice("stop", [text])];
+    const incident = {
+      ...{ ...real, alert: real.alert ?? drill.alert, linked: [...new Set([...real.linked, id])] },
+      alerts: { all: real.alerts.all + drill.alerts.all, firing: real.alerts.firing + drill.alerts.firing },
+    };
+    await storeStep(deps, tx, { incident, happened: [...happened, moved], says }, { actor: null, before });
+    await tx.incidents.moveAlerts(id, real.id);
+    return { incident: { ...drill, alerts: { all: 0, firing: 0 } }, happened: [moved], says };
+  });
+  return true;
+}

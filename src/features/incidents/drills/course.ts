@@ -1,0 +1,69 @@
+// The course of a drill: its incident opens once the fault is made, and each of the two ends the other.
+
+import type { Incident } from "../../../core/records/incident.ts";
+import { numberAt } from "../../../core/json/json.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { TimedChange } from "../../../core/records/timed.ts";
+import { drillStep, realIncidentOn, serviceOfObject } from "../model/drill.ts";
+import { openIncident } from "../model/open.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { ongoingIncidents } from "../record/find.ts";
+import { changeIncident, storeStep } from "../record/store-step.ts";
+import { announcementChannel, occasionOf } from "../declare.ts";
+import { endEarly } from "../../../dispatch/timed/record.ts";
+import { lookAtTimed } from "../../../dispatch/timed/undo.ts";
+import { handOverAlerts } from "./alerts.ts";
+
+/** Ends the fault before its time. */
+export async function steerDrill(deps: Deps, tx: Tx, timed: TimedChange): Promise<void> {
+  if (timed.drill === undefined) return;
+  const open = await ongoingIncidents(tx);
+  if (timed.incident !== undefined && !open.some(({ id }) => id === timed.incident))
+    await endEarly(deps, tx, timed, "The drill has ended.");
+  else if (realIncidentOn(open, timed.object) !== undefined)
+    await endEarly(deps, tx, timed, "A real incident is open on the service.");
+}
+
+/** True when no drill needs the timed change any more. */
+export async function followDrill(deps: Deps, timed: TimedChange): Promise<boolean> {
+  const { incident: id } = timed;
+  if (id === undefined) return !(await openDrill(deps, timed));
+  const isReady = timed.outcome !== null && (await hasRecovered(deps, timed));
+  const incident = await changeIncident(deps, { id, actor: null }, (stored) =>
+    drillStep(stored, { ...timed, isReady }, deps.clock.now()),
+  );
+  if (isRefusal(incident)) return true;
+  return (await handOverAlerts(deps, incident, timed)) && incident.drill?.result !== null;
+}
+
+async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: TimedChange): Promise<boolean> {
+  if (drill === undefined || write !== "made" || ending !== null) return false;
+  const announcedIn = await announcementChannel(deps, channelId);
+  await deps.store.transact(async (tx) => {
+    const timed = await tx.timed.get(id);
+    if (timed === null || timed.incident !== undefined) return;
+    const actor = timed.as.person;
+    const occasion = occasionOf(deps, actor);
+    const declared = { title: drill.title, service: serviceOfObject(timed.object), announcedIn, isDrill: true };
+    const step = openIncident(await tx.incidents.nextId(), declared, occasion);
+    const incident: Incident = {
+      ...step.incident,
+      drill: {
+        ...{ request: id, endsAt: timed.endsAt, targets: occasion.config.drills.targets },
+        ...{ diagnosedAt: null, mendedAt: null, recoveredAt: null, result: null },
+      },
+    };
+    await storeStep(deps, tx, { ...step, incident }, { actor, before: null });
+    await tx.timed.put({ ...timed, incident: incident.id });
+  });
+  return true;
+}
+
+async function hasRecovered(deps: Deps, timed: TimedChange): Promise<boolean> {
+  const seen = await lookAtTimed(deps, timed);
+  if (isRefusal(seen)) return false;
+  const count = (...path: string[]) => numberAt(seen.live, 0, ...path);
+  const isCurrent = count("status", "observedGeneration") >= count("metadata", "generation");
+  return isCurrent && count("status", "readyReplicas") >= Math.max(1, count("spec", "replicas"));
+}

@@ -1,0 +1,58 @@
+// What the verbs about drills are handed.
+
+import type { Asking } from "../../../core/verbs/action.ts";
+import { type Incident, isOngoing } from "../../../core/records/incident.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Drills } from "../model/drills-port.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { endedDrill, realIncidentOn } from "../model/drill.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { findToChange, ongoingIncidents } from "../record/find.ts";
+import { changeIncident } from "../record/store-step.ts";
+import { whyTaken } from "../../../dispatch/timed/record.ts";
+
+/** `drills` looks at so many of the newest incidents. */
+const searchedMost = 500;
+
+export function drillsPort(deps: Deps): Drills {
+  const { store, clock } = deps;
+  return {
+    config: () => deps.inForce().incidents.drills,
+    async whyNot(object, request) {
+      const real = realIncidentOn(await ongoingIncidents(store), object);
+      if (real === undefined) return whyTaken(store.timed, object, request);
+      return refuse(
+        "bad-argument",
+        `No drill can start on ${fullName(object)} while a real incident is open on it.`,
+        real.isPrivate ? "Choose another service, or try again later." : `See it: \`/ops incident show ${real.id}\``,
+      );
+    },
+    async stop(typed, asking) {
+      const found = await drillMeant(deps, typed, asking);
+      if (isRefusal(found)) return found;
+      const { id } = found;
+      if (!found.isDrill) return refuse("bad-argument", `${id} is a real incident.`, "List the drills: `/ops drills`");
+      return changeIncident(deps, { id, actor: asking.person }, (incident) =>
+        isOngoing(incident)
+          ? endedDrill(incident, `${asking.person.name} stopped it.`, clock.now())
+          : refuse("incident-over", `The drill ${id} has already ended.`, "See its results: `/ops drills`"),
+      );
+    },
+    recent: async () => (await store.incidents.list({ limit: searchedMost })).filter(isPublicDrill),
+  };
+}
+
+const isPublicDrill = ({ isDrill, isPrivate }: Incident): boolean => isDrill && !isPrivate;
+
+async function drillMeant(deps: Deps, typed: string | undefined, asking: Asking): Promise<Incident | Refusal> {
+  if (typed !== undefined || asking.incident?.isDrill === true) return findToChange(deps, typed, asking);
+  const running = (await ongoingIncidents(deps.store)).filter(isPublicDrill);
+  const [first] = running;
+  if (first === undefined) return refuse("no-such-incident", "No drill is running.", "List past drills: `/ops drills`");
+  if (running.length === 1) return first;
+  return refuse(
+    "missing-argument",
+    `${running.length} drills are running.`,
+    `Name one from \`/ops drills\`, such as \`/ops drill stop ${first.id}\``,
+  );
+}

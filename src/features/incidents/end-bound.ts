@@ -1,0 +1,114 @@
+// Ends a grant or a silence of a resolved incident: record, effect, read back, tell the channel. It is retried until it is gone.
+
+import { parseRequestId } from "../../core/ids.ts";
+import type { Effect } from "../../core/ports/effects.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { notice } from "./model/words.ts";
+import { changeGrant } from "../access/store-grant.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { effectOf } from "../../dispatch/execute/effects.ts";
+import { writeDeadlineMs } from "../../dispatch/execute/executing.ts";
+import { changeIncident } from "./record/store-step.ts";
+import { withPowersNow } from "../../dispatch/request/powers.ts";
+import type { TaskHandler } from "./jobs.ts";
+
+/** A grant that is still there after this is named as a failure. */
+const patienceMs = 30_000;
+const lookMs = 1_000;
+const retryMs = 15_000;
+
+type Outcome = "gone" | "under-way" | { readonly failed: string };
+
+interface Bound {
+  readonly incident: string;
+  readonly request: Request;
+}
+
+export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
+  const named = parseRequestId(job.id.split(":")[3] ?? "");
+  const request = named === null ? null : await deps.store.requests.get(named);
+  if (request === null) return undefined;
+  if (deps.recordSealedBecause() !== null) return { againAt: deps.clock.now() + retryMs };
+  const bound = { incident: id, request };
+  const outcome = await (request.plan.access === undefined ? endEffects(deps, bound) : endAccess(deps, bound));
+  if (outcome === "under-way") return { againAt: deps.clock.now() + lookMs };
+  if (outcome !== "gone") {
+    await recordOnce(deps, bound, "failed", `has not ended yet. ${outcome.failed} The bot keeps trying.`);
+    return { againAt: deps.clock.now() + retryMs };
+  }
+  // Nothing is said of one that had expired before.
+  const begun = await Promise.all(
+    (["ending", "failed"] as const).map((stage) => deps.store.incidents.entries(keyOf(request, stage))),
+  );
+  if (begun.flat().length > 0)
+    await recordOnce(deps, bound, "ended", `ended with ${id}. The bot checked that it is gone.`);
+  return undefined;
+};
+
+/** The grant's own job removes it and reads that back. */
+async function endAccess(deps: Deps, bound: Bound): Promise<Outcome> {
+  const grant = await deps.store.grants.get(bound.request.id);
+  if (grant === null || grant.state === "ended") return "gone";
+  if (grant.ending !== null)
+    return deps.clock.now() - grant.ending.at < patienceMs
+      ? "under-way"
+      : { failed: `Its removal from ${grant.where} is not confirmed.` };
+  await recordIntent(deps, bound);
+  await changeGrant(deps, grant.id, { kind: "end", how: "incident", by: null, reason: null });
+  return "under-way";
+}
+
+async function endEffects(deps: Deps, bound: Bound): Promise<Outcome> {
+  for (const [index, change] of bound.request.plan.changes.entries()) {
+    if (change.kind !== "effect") continue;
+    const effect = effectOf(deps, bound.request, { change, index });
+    if (isRefusal(effect)) return { failed: effect.message };
+    const outcome = effect.ending === undefined ? "gone" : await endEffect(deps, bound, effect.ending);
+    if (outcome !== "gone") return outcome;
+  }
+  return "gone";
+}
+
+async function endEffect(deps: Deps, bound: Bound, ending: NonNullable<Effect["ending"]>): Promise<Outcome> {
+  const before = await ending.look();
+  if (before !== "undone") return isRefusal(before) ? { failed: before.message } : "gone";
+  await recordIntent(deps, bound);
+  const sent = await ending.send(writeDeadlineMs, deps.clock.now());
+  const after = await ending.look();
+  if (after !== "undone") return isRefusal(after) ? { failed: after.message } : "gone";
+  return { failed: sent.kind === "refused" ? sent.refusal.message : "It is still in force." };
+}
+
+type Stage = "ending" | "failed" | "ended";
+
+const keyOf = ({ id }: Request, stage: Stage): string => `bound:${id}:${stage}`;
+
+const recordIntent = (deps: Deps, bound: Bound) =>
+  recordOnce(deps, bound, "ending", `is being ended, because ${bound.incident} was resolved.`);
+
+async function recordOnce(deps: Deps, { incident: id, request }: Bound, stage: Stage, words: string): Promise<void> {
+  const key = keyOf(request, stage);
+  const text = redact(`“${request.plan.title}” (${request.id}) ${words}`);
+  await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
+    if ((await tx.incidents.entries(key)).length > 0) return null;
+    const says = stage === "ending" ? [] : [notice(stage === "ended" ? "ok" : "warn", [text])];
+    return { incident, happened: [{ kind: "setting", key, text }], says };
+  });
+  deps.nudge();
+}
+
+/** So that no card promises one approval after the incident has stopped relaxing it. */
+export const decideRelaxedAgain: TaskHandler = async ({ deps }, { id, room, formerChannels }) => {
+  const states = ["planned", "pending", "approved"] as const;
+  let isCardUnderWay = false;
+  for (const askedChannel of [...formerChannels, ...(room.channelId === null ? [] : [room.channelId])])
+    for (const request of await deps.store.requests.list({ states, askedChannel, limit: 200 })) {
+      if (request.incident !== id) continue;
+      await withPowersNow(deps, request);
+      // It can be decided again only once Slack has its card.
+      isCardUnderWay ||= request.state === "planned" && request.powers?.isUsed === true;
+    }
+  return isCardUnderWay ? { againAt: deps.clock.now() + 1_000 } : undefined;
+};

@@ -1,0 +1,89 @@
+// Calls the on-call schedules one after the other while nobody leads. It does not wait for the channel.
+
+import { bold } from "../../core/messages/message.ts";
+import { TryLater } from "../../core/ports/rooms.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { escalationDue, schedulesFor } from "./model/due.ts";
+import { withPeople } from "./model/step.ts";
+import { headline, incidentIcon, leadButton, lengthText, notice, roomSpan } from "./model/words.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { changeIncident, postTo } from "./record/store-step.ts";
+import type { TaskHandler } from "./jobs.ts";
+
+interface Called {
+  /** The steps that are taken with this one. */
+  readonly steps: number;
+  readonly userIds: readonly string[];
+  /** Sentences: who is called, and which schedules had nobody. */
+  readonly says: readonly string[];
+}
+
+export const escalate: TaskHandler = async ({ deps }, incident) => {
+  const config = deps.inForce().incidents;
+  const due = escalationDue(incident, config);
+  if (due === null) return undefined;
+  if (due > deps.clock.now()) return { againAt: due };
+  const isLate = incident.escalation.steps > 0;
+  // Only its members decide who learns of a private incident.
+  const {
+    steps,
+    userIds: called,
+    says,
+  } = await nextOnCall(deps, incident.isPrivate ? [] : schedulesFor(incident, config), incident.escalation.steps);
+  await changeIncident(deps, { id: incident.id, actor: null }, async (now, tx) => {
+    if (now.escalation.steps !== incident.escalation.steps || escalationDue(now, config) === null) return null;
+    if (now.escalation.at !== incident.escalation.at) throw new TryLater("the escalation began again", 0);
+    if (now.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
+    const at = deps.clock.now();
+    const userIds = [...new Set(called)];
+    const next = withPeople({ ...now, escalation: { steps, at } }, userIds);
+    const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...says].join(" ");
+    if (text === "") return { incident: next };
+    const buttons = now.roles.lead === undefined ? [leadButton(now)] : [];
+    const call = notice(incidentIcon(now), [bold(headline(now)), " · ", roomSpan(now), ` · ${text}`], buttons);
+    const everybody = now.isPrivate || now.announcedIn === null ? [] : [now.announcedIn];
+    for (const to of userIds.length > 0 ? userIds : everybody)
+      await tx.outbox.put(
+        postTo(to, `${now.id}:call:${now.revision}:${to}`, {
+          ...call,
+          summary: `${headline(now)} (${now.id}). ${text}`,
+        }),
+      );
+    return {
+      incident: next,
+      happened: [{ kind: "escalation", text }],
+      says: isLate ? [notice("warn", [text], buttons)] : [],
+    };
+  });
+  return undefined;
+};
+
+/** A schedule costs no response time unless somebody on it can take the lead. */
+async function nextOnCall(
+  { onCall, clock, people }: Deps,
+  schedules: readonly string[],
+  taken: number,
+): Promise<Called> {
+  const says: string[] = [];
+  const userIds: string[] = [];
+  for (const [index, schedule] of schedules.slice(taken).entries()) {
+    const on = await onCall.onShift(schedule, clock.now());
+    const shifts = await Promise.all(
+      (isRefusal(on) ? [] : on.now).flatMap(({ userId, label }) =>
+        userId === null ? [] : people.person(userId).then((person) => ({ userId, label, person })),
+      ),
+    );
+    if (shifts.length === 0) says.push(isRefusal(on) ? on.message : `Nobody in Slack is on call for ${schedule}.`);
+    const called = shifts.filter(({ person }) => !(isRefusal(person) && person.isDeactivated === true));
+    for (const { label } of shifts.filter((one) => !called.includes(one)))
+      says.push(`${label} is on call for ${schedule}, but their Slack account is deactivated.`);
+    if (called.length === 0) continue;
+    const names = called.map(({ label, person }) => (isRefusal(person) ? label : person.name));
+    says.push(`Calling ${names.join(" and ")}, on call for ${schedule}.`);
+    userIds.push(...called.map(({ userId }) => userId));
+    // A guest gets the call, but can't use the bot.
+    if (called.some(({ person }) => !isRefusal(person) || person.code !== "not-a-member"))
+      return { steps: taken + index + 1, userIds, says };
+  }
+  return { steps: Math.max(taken + 1, schedules.length), userIds, says };
+}

@@ -1,0 +1,160 @@
+// The first answers in an incident's channel: the diagnosis, and the alert with its plot and links.
+
+import { pagesAbout } from "./model/related-pages.ts";
+import { signalsAbout } from "../../commands/diagnose/gather/signals.ts";
+import type { FiredAlert } from "../../core/records/alert.ts";
+import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import type { Incident, Service } from "../../core/records/incident.ts";
+import { serviceText } from "../../core/records/incident.ts";
+import { code, type Message } from "../../core/messages/message.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import type { Picture } from "../../core/messages/picture.ts";
+import type { Bookmark } from "../../core/ports/rooms.ts";
+import type { Systems } from "../../core/ports/systems.ts";
+import { noSystems } from "../../core/ports/systems.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Rated } from "./model/alerts.ts";
+import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
+import type { IncidentStep } from "./model/step.ts";
+import { channelOf } from "./model/step.ts";
+import { evidenceKey } from "./model/tasks.ts";
+import { buttonRow, commandButton, notice, refusalNotice } from "./model/words.ts";
+import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { changeIncident } from "./record/store-step.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import type { TaskHandler } from "./jobs.ts";
+import { readerOf, readFor } from "./read-for.ts";
+import { tellLack } from "./room.ts";
+
+export const postDiagnosis: TaskHandler = async (handling, incident) => {
+  const { deps } = handling;
+  const { service } = incident;
+  if (channelOf(incident) === null) return undefined;
+  if (service === null && incident.alert?.unknownCluster !== undefined) {
+    const { alert } = incident;
+    const why = formatUnknownCluster(incident.alert.unknownCluster, "alertmanager or incidents.alerts");
+    await once(deps, incident, "diagnosis", (now) => withUnknownCluster(now, alert, why));
+    return undefined;
+  }
+  const place = service === null ? "" : serviceText(service);
+  let read = await readFor(handling, incident, `diagnose ${place}`);
+  // An alert may name a service that is no workload.
+  if (isRefusal(read) && read.code === "no-such-target" && service?.name)
+    read = await readFor(handling, incident, `diagnose ${serviceText({ ...service, name: null })}`);
+  await once(deps, incident, "diagnosis", (now) => {
+    const which = service?.name
+      ? []
+      : [
+          notice(
+            "info",
+            sentence(
+              `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``,
+            ),
+          ),
+        ];
+    if (!isRefusal(read)) return diagnosed(now, read, which);
+    const said = refusalNotice("There is no diagnosis.", read);
+    const again = buttonRow([commandButton("Diagnose", `diagnose ${place}`)]);
+    return {
+      incident: now,
+      happened: [{ kind: "evidence", text: `There is no diagnosis. ${read.message}` }],
+      says: [{ ...said, parts: [...said.parts, ...again] }, ...which],
+    };
+  });
+  return undefined;
+};
+
+function withUnknownCluster(incident: Incident, { name, namespace, workload }: FiredAlert, why: string): IncidentStep {
+  const text = `There is no diagnosis: the cluster of alert ${name} is unknown. ${why}`;
+  const service = serviceText({ cluster: "CLUSTER", namespace, name: workload });
+  const next = [" To name the cluster now: ", code(`/ops incident service ${incident.id} ${service}`)];
+  return { incident, happened: [{ kind: "evidence", text }], says: [notice("warn", [text, ...next])] };
+}
+
+function diagnosed(incident: Incident, answer: Message, more: readonly Message[]): IncidentStep {
+  const { cause: found = null, since = null, symptoms = [] } = answer.gist ?? {};
+  // What is wrong somewhere in a whole namespace or cluster need not be this incident.
+  const cause = incident.service?.name ? found : null;
+  return {
+    incident: {
+      ...withStart(incident, cause === null ? null : since),
+      cause: cause === null ? null : oneLine(cause, 300),
+      impact: symptoms.length === 0 ? incident.impact : oneLine(symptoms.join("; "), 300),
+    },
+    happened: [{ kind: "evidence", text: `Diagnosis: ${answer.summary}`, pictures: picturesOf(answer) }],
+    says: [answer, ...more],
+  };
+}
+
+/** What has been so for more than a day did not begin this incident. */
+function withStart(incident: Incident, since: number | null): Incident {
+  const counts = since !== null && since > incident.declaredAt - 86_400_000;
+  return counts ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
+}
+
+export const postAlert: TaskHandler = async (handling, incident) => {
+  const { deps } = handling;
+  const { service, room } = incident;
+  if (channelOf(incident) === null) return undefined;
+  const reader = await readerOf(deps, incident);
+  const systems = isRefusal(reader) ? noSystems : readableSystems(deps, reader, { name: "diagnose", kind: "read" });
+  const found = incident.alerts.firing > 0 || service === null ? null : await worstAbout(deps, systems, service);
+  const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
+  if (alert !== null) {
+    const query = queryToPlot(alert, service);
+    const read =
+      query === null || deps.systems.gauges().length === 0
+        ? null
+        : await readFor(handling, incident, `metrics ${plottedOf(query).query} --since 1h`);
+    const said = alertMessage(alert, read);
+    await once(deps, incident, "alert", (now) => {
+      const step = found === null ? { incident: now } : withWorst(now, found, deps.clock.now());
+      const happened = [
+        { kind: "evidence", text: said.summary, pictures: picturesOf(said) } as const,
+        ...(step.happened ?? []),
+      ];
+      return { incident: withStart(step.incident, alert.since), happened, says: [said] };
+    });
+  }
+  const links = [...linksOf(alert), ...pagesOf(systems, incident)];
+  if (room.channelId === null || links.length === 0) return undefined;
+  return tellLack(deps, incident, "add bookmarks", await deps.rooms.bookmark(room.channelId, links));
+};
+
+async function worstAbout(deps: Deps, systems: Systems, { cluster, namespace, name }: Service): Promise<Rated | null> {
+  if (name === null) return null;
+  const config = deps.inForce().incidents;
+  const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
+  const { signals } = await signalsAbout({ systems, clock: deps.clock }, target, { cluster, zone: config.timeZone });
+  const alerts = signals.flatMap(({ alert, isSilenced }) => (alert?.workload === name && !isSilenced ? [alert] : []));
+  return worstOf(alerts, config, {});
+}
+
+/** The times depend on nothing but the incident, so that a second try adds the same bookmarks. */
+function pagesOf(systems: Systems, { service, openedAt }: Incident): readonly Bookmark[] {
+  if (!service?.namespace) return [];
+  const { cluster, namespace } = service;
+  return pagesAbout(
+    systems,
+    { kind: "namespace", cluster, namespace },
+    { cluster, since: openedAt - 3_600_000, at: openedAt + 2 * 3_600_000 },
+  );
+}
+
+const picturesOf = ({ attachments }: Message): readonly Picture[] =>
+  attachments.flatMap(({ picture }) => picture ?? []);
+
+async function once(
+  deps: Deps,
+  incident: Incident,
+  what: string,
+  decide: (now: Incident) => IncidentStep,
+): Promise<void> {
+  const key = evidenceKey(incident);
+  await changeIncident(deps, { id: incident.id, actor: null }, async (now, tx) =>
+    evidenceKey(now) === key && (await isFirst(tx, `${what}:${key}`, deps.clock)) ? decide(now) : null,
+  );
+}

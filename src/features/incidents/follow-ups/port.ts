@@ -1,0 +1,86 @@
+// What the verbs about follow-ups are handed.
+
+import type { Asking } from "../../../core/verbs/action.ts";
+import type { PlacedFollowUp } from "../../../core/records/follow-up.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import type { PersonRef } from "../../../core/person.ts";
+import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/life.ts";
+import { followUpId } from "../model/follow-ups/words.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { findIncident, findToChange, isMember, mayKnow } from "../record/find.ts";
+import { changeIncident } from "../record/store-step.ts";
+import { occasionOf } from "../declare.ts";
+import { asIncidentStep, placedIn } from "./store.ts";
+
+const incidentsMost = 500;
+
+export function followUpsPort(deps: Deps): FollowUps {
+  return {
+    async add(id, wanted, asking) {
+      const found = await forOwner(deps, await findToChange(deps, id, asking), wanted.owner);
+      if (isRefusal(found)) return found;
+      const stored = await changeIncident(deps, { id: found.id, actor: asking.person }, (incident, tx) => {
+        const step = addedFollowUp(incident, wanted, occasionOf(deps, asking.person));
+        return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
+      });
+      return isRefusal(stored) ? stored : placedIn(stored, stored.followUps?.length ?? 0);
+    },
+    async act({ incident: id, number }, act, asking) {
+      const found = await forOwner(
+        deps,
+        await findIncident(deps, id, asking),
+        act.kind === "assign" ? act.owner : null,
+      );
+      if (isRefusal(found)) return found;
+      const stored = await changeIncident(deps, { id: found.id, actor: asking.person }, (incident, tx) => {
+        const placed = placedIn(incident, number);
+        const step = isRefusal(placed) ? placed : actOnFollowUp(placed, act, occasionOf(deps, asking.person));
+        return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
+      });
+      return isRefusal(stored) ? stored : placedIn(stored, number);
+    },
+    list: (which, asking) => list(deps, which, asking),
+  };
+}
+
+/** An owner must be able to read the follow-up. */
+async function forOwner(deps: Deps, found: Incident | Refusal, owner: PersonRef | null): Promise<Incident | Refusal> {
+  if (isRefusal(found) || !found.isPrivate || owner === null || (await isMember(deps, found, owner.userId)))
+    return found;
+  return refuse(
+    "private-incident",
+    `${found.id} is private, and ${owner.name} is not in its channel.`,
+    "Invite them first, or choose a member.",
+  );
+}
+
+async function list(deps: Deps, which: string, asking: Asking): Promise<FollowUpList | Refusal> {
+  const owner = which === "mine" ? asking.person.account.userId : null;
+  const isOfOne = which !== "mine" && which !== "open";
+  const incidents = isOfOne
+    ? await withMerged(deps, which, asking)
+    : await deps.store.incidents.withOpenFollowUps(owner, incidentsMost);
+  if (isRefusal(incidents)) return incidents;
+  const shown: PlacedFollowUp[] = [];
+  const hidden: string[] = [];
+  for (const incident of incidents) {
+    const some = (incident.followUps ?? [])
+      .filter((one) => (isOfOne || one.doneAt === null) && (owner === null || one.owner.userId === owner))
+      .map((followUp) => ({ incident, followUp }));
+    // The list of all asks Slack about no members, so it stays fast.
+    if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, asking)) shown.push(...some);
+    // Others must not learn whose they are.
+    else if (owner === null || asking.isShared !== true) hidden.push(...some.map(followUpId));
+  }
+  shown.sort(({ followUp: a }, { followUp: b }) => (a.doneAt ?? 0) - (b.doneAt ?? 0) || a.dueAt - b.dueAt);
+  return { shown, hidden, isCut: incidents.length === incidentsMost };
+}
+
+async function withMerged(deps: Deps, id: string, asking: Asking): Promise<readonly Incident[] | Refusal> {
+  const found = await findIncident(deps, id, asking);
+  if (isRefusal(found)) return found;
+  const merged = await Promise.all(found.merged.map((one) => deps.store.incidents.get(one)));
+  return [found, ...merged.filter((one) => one !== null)];
+}

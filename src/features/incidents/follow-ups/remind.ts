@@ -1,0 +1,55 @@
+// Reminds an owner, in one message, of all their follow-ups of an incident that are due.
+import { sentence } from "../../../core/verbs/command-text.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { nextReminder } from "../model/follow-ups/dates.ts";
+import { ownerMessage } from "../model/follow-ups/words.ts";
+import { isDeactivated } from "../../../dispatch/deactivated.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { changeIncident, postTo } from "../record/store-step.ts";
+import type { TaskHandler } from "../jobs.ts";
+import { ofJob } from "./store.ts";
+
+export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
+  const { id } = before;
+  const { number } = ofJob(job);
+  const owner = before.followUps?.[number - 1]?.owner;
+  const instead =
+    owner !== undefined && (await isDeactivated(deps.people, owner.userId)) ? await standbyOf(deps, before) : null;
+  const [now, config] = [deps.clock.now(), deps.inForce().incidents];
+  const stored = await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
+    const { followUps = [], revision } = incident;
+    const userId = followUps[number - 1]?.owner.userId;
+    const due = followUps.filter(
+      (one) => one.owner.userId === userId && (nextReminder(one, config) ?? Number.POSITIVE_INFINITY) <= now,
+    );
+    if (userId === undefined || due.length === 0) return null;
+    const heading = due.length === 1 ? "A follow-up is due" : `${due.length} follow-ups are due`;
+    const placed = due.map((followUp) => ({ incident, followUp }));
+    const said = ownerMessage(heading, placed, { now, config });
+    const key = `${id}:owner:${revision}`;
+    if (instead === null || userId !== owner?.userId) await tx.outbox.put(postTo(userId, key, said));
+    else {
+      const says = `The owner's Slack account is deactivated. To name another: \`/ops followup assign ${id}.${number} to @PERSON\``;
+      const parts = [...said.parts, { kind: "text", icon: "warn", text: sentence(says) } as const];
+      await tx.outbox.put(postTo(instead, key, { ...said, parts }));
+    }
+    return {
+      incident: {
+        ...incident,
+        followUps: followUps.map((one) => (due.includes(one) ? { ...one, remindedAt: now } : one)),
+      },
+    };
+  });
+  const followUp = isRefusal(stored) ? undefined : stored.followUps?.[number - 1];
+  const againAt = followUp === undefined ? null : nextReminder(followUp, config);
+  return againAt === null ? undefined : { againAt };
+};
+
+/** The lead, else another of the incident's people, else a channel. A reminder holds only the ids of a private incident. */
+async function standbyOf({ people, channels }: Deps, incident: Incident): Promise<string> {
+  const { roles, announcedIn } = incident;
+  for (const userId of [...(roles.lead === undefined ? [] : [roles.lead.userId]), ...incident.people])
+    if (!isRefusal(await people.person(userId))) return userId;
+  return announcedIn ?? channels.approvals;
+}

@@ -1,0 +1,61 @@
+// Stores the change of a follow-up together with its jobs and messages.
+
+import type { PlacedFollowUp } from "../../../core/records/follow-up.ts";
+import { noRequest } from "../../../core/ids.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import type { Job } from "../../../core/ports/stored-jobs.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { nextReminder } from "../model/follow-ups/dates.ts";
+import type { FollowUpStep } from "../model/follow-ups/life.ts";
+import { ownerMessage } from "../model/follow-ups/words.ts";
+import type { IncidentStep } from "../model/step.ts";
+import { notice } from "../model/words.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { postTo } from "../record/store-step.ts";
+
+export function placedIn(incident: Incident, number: number): PlacedFollowUp | Refusal {
+  const followUp = incident.followUps?.find((one) => one.number === number);
+  return followUp === undefined
+    ? refuse(
+        "bad-argument",
+        `${incident.id} has no follow-up ${number}.`,
+        `See them: \`/ops followups ${incident.id}\``,
+      )
+    : { incident, followUp };
+}
+
+/** The jobs of a follow-up are called `incident:ID:TASK:NUMBER:ROUND`. */
+export function ofJob({ id }: Job): { readonly number: number; readonly round: number } {
+  const [number = 0, round = 0] = id.split(":").slice(3).map(Number);
+  return { number, round };
+}
+
+/** For `changeIncident`, in its transaction. */
+export async function asIncidentStep(
+  deps: Deps,
+  tx: Tx,
+  before: Incident,
+  { followUp, says, toOwner }: FollowUpStep,
+): Promise<IncidentStep> {
+  const { id, revision, followUps = [] } = before;
+  const { number, filing, owner } = followUp;
+  const [now, config] = [deps.clock.now(), deps.inForce().incidents];
+  const earlier = followUps[number - 1];
+  const incident = { ...before, followUps: followUps.toSpliced(number - 1, 1, followUp) };
+  const put = (task: string, round: number, dueAt: number) =>
+    tx.jobs.put({ id: `incident:${id}:${task}:${number}:${round}`, kind: "incident", request: noRequest, dueAt });
+  const remindAt = nextReminder(followUp, config);
+  if (remindAt !== null && followUp.dueAt !== earlier?.dueAt) await put("owner", revision, remindAt);
+  if (filing !== undefined && filing.round !== earlier?.filing?.round) await put("ticket", filing.round, now);
+  if (toOwner !== undefined)
+    await tx.outbox.put(
+      postTo(owner.userId, `${id}:owner:${revision}`, ownerMessage(toOwner, [{ incident, followUp }], { now, config })),
+    );
+  if (says === undefined) return { incident };
+  return {
+    incident,
+    happened: [{ kind: "follow-up", text: says, ...(earlier === undefined ? { key: `follow-up:${number}` } : {}) }],
+    says: [notice("info", [says])],
+  };
+}

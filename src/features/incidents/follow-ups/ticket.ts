@@ -1,0 +1,167 @@
+// Creates a follow-up's ticket once, and then watches it until it is closed.
+
+import type { Filing, PlacedFollowUp } from "../../../core/records/follow-up.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import type { TrackerServer } from "../../../core/ports/systems.ts";
+import type { Ticket, Tracker } from "../../../core/ports/tracker.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { type FollowUpStep, settleMs } from "../model/follow-ups/life.ts";
+import { followUpId, ticketDraft } from "../model/follow-ups/words.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { changeIncident, recordHappening } from "../record/store-step.ts";
+import type { TaskHandler } from "../jobs.ts";
+import { asIncidentStep, ofJob } from "./store.ts";
+
+const minuteMs = 60_000;
+const hourMs = 60 * minuteMs;
+const pollMs = 15 * minuteMs;
+
+interface Work extends PlacedFollowUp {
+  readonly deps: Deps;
+  readonly filing: Filing;
+  readonly server: TrackerServer;
+  /** Address and project. In another project, a ticket's number means another ticket. */
+  readonly to: string;
+}
+
+/** One job at a time calls a tracker, so that one that hangs holds up no escalation. */
+const busy = new WeakSet<Tracker>();
+const pausedUntil = new WeakMap<Tracker, number>();
+
+export const syncTicket: TaskHandler = async ({ deps }, incident, job) => {
+  const { number, round } = ofJob(job);
+  const followUp = incident.followUps?.[number - 1];
+  if (followUp?.filing?.round !== round || followUp.doneAt !== null) return undefined;
+  const [server, config, now] = [deps.systems.tracker(), deps.inForce().incidents.tracker, deps.clock.now()];
+  if (server === null || config === undefined) return { againAt: now + hourMs };
+  const { tracker } = server;
+  const paused = pausedUntil.get(tracker) ?? 0;
+  if (paused > now) return { againAt: paused };
+  if (busy.has(tracker)) return { againAt: now + (followUp.ticket === null ? 1_000 : 10_000) };
+  busy.add(tracker);
+  try {
+    const to = `${config.url.replace(/\/+$/, "")} ${config.project}`;
+    return { againAt: now + (await advance({ deps, incident, followUp, filing: followUp.filing, server, to })) };
+  } finally {
+    busy.delete(tracker);
+  }
+};
+
+/** This and the steps below answer how long the job waits. */
+async function advance(work: Work): Promise<number> {
+  const { deps, followUp, server, to } = work;
+  const { sent } = work.filing;
+  const now = deps.clock.now();
+  if (sent !== null && sent.to !== to)
+    return troubled(work, "Its ticket was sent to a tracker that is no longer configured.");
+  if (followUp.ticket !== null) return watch(work, followUp.ticket);
+  // Also before the first call: a tracker that is down then fails on a read, which leaves no doubt. Its clock may differ.
+  const found = await server.tracker.find(
+    ticketDraft(work, deps.inForce().incidents).marker,
+    (sent?.at ?? now) - hourMs,
+  );
+  if (isRefusal(found)) return refused(work, found);
+  if (found !== null) return filed(work, found);
+  if (sent !== null && now < sent.at + settleMs) return minuteMs;
+  if (sent === null || !server.tracker.searchLags) return send(work);
+  return troubled(
+    work,
+    `${server.title} did not confirm the ticket. Look there. If it is missing: \`/ops followup ticket ${followUpId(work)}\``,
+  );
+}
+
+async function send(work: Work): Promise<number> {
+  const { deps, server, to } = work;
+  const filing = { ...work.filing, sent: { at: deps.clock.now(), to } };
+  const claimed = await update(work, async ({ incident, followUp }, tx) => {
+    if (followUp.doneAt !== null || followUp.ticket !== null) return null;
+    const text = `The bot sends follow-up ${followUpId(work)} to ${server.title} (${to}).`;
+    await recordHappening(deps, tx, { kind: "follow-up", text }, { incident, actor: null });
+    return { followUp: { ...followUp, filing } };
+  });
+  if (claimed === null) return minuteMs;
+  const sending = { ...work, ...claimed, filing };
+  const made = await server.tracker.create(ticketDraft(claimed, deps.inForce().incidents));
+  if (made === "unknown") {
+    // One lost answer usually mends itself. If not, the owner is told, whatever they were told before.
+    if (work.filing.sent === null)
+      await update(sending, ({ followUp }) => ({ followUp: { ...followUp, filing: { ...filing, trouble: null } } }));
+    return work.filing.sent === null
+      ? minuteMs
+      : troubled(sending, `${server.title} did not confirm the ticket. The bot keeps trying.`);
+  }
+  return isRefusal(made) ? refused(sending, made, work.filing.sent) : filed(sending, made);
+}
+
+async function filed(work: Work, ticket: Ticket): Promise<number> {
+  const filing = {
+    ...work.filing,
+    sent: work.filing.sent ?? { at: work.deps.clock.now(), to: work.to },
+    trouble: null,
+  };
+  const says = `Follow-up ${followUpId(work)} is ${ticket.id} in ${work.server.title}.`;
+  await update(work, ({ followUp }) =>
+    followUp.ticket === null ? { followUp: { ...followUp, ticket, filing }, says } : null,
+  );
+  return pollMs;
+}
+
+async function watch(work: Work, ticket: Ticket): Promise<number> {
+  const isClosed = await work.server.tracker.isClosed(ticket);
+  if (isRefusal(isClosed)) return Math.max(pollMs, await refused(work, isClosed));
+  if (!isClosed && work.filing.trouble === null) return pollMs;
+  const says = `Follow-up ${followUpId(work)} is done: ${ticket.id} was closed in ${work.server.title}.`;
+  await update(work, ({ followUp }) => {
+    const next = { ...followUp, filing: { ...work.filing, trouble: null } };
+    return isClosed && next.doneAt === null
+      ? { followUp: { ...next, doneAt: work.deps.clock.now() }, says }
+      : { followUp: next };
+  });
+  return pollMs;
+}
+
+/** A rate limit holds for all follow-ups. The contract of outside systems fixes how a refusal words it. */
+function refused(work: Work, refusal: Refusal, sent = work.filing.sent): Promise<number> {
+  const seconds = /try again in (\d+) s/.exec(refusal.message)?.[1];
+  if (seconds !== undefined)
+    pausedUntil.set(work.server.tracker, work.deps.clock.now() + Math.min(hourMs, Number(seconds) * 1_000));
+  return troubled(work, `${oneLine(refusal.message, 400)} The bot keeps trying.`, sent);
+}
+
+/** Lists and reminders show the trouble. The owner of a missing ticket is told once. */
+async function troubled(work: Work, says: string, sent = work.filing.sent): Promise<number> {
+  const { deps, filing, server } = work;
+  const now = deps.clock.now();
+  const since = filing.trouble?.since ?? now;
+  const isNews = filing.trouble === null && work.followUp.ticket === null;
+  if (says !== filing.trouble?.says || sent !== filing.sent)
+    await update(work, ({ followUp }) => ({
+      followUp: { ...followUp, filing: { ...filing, sent, trouble: { since, says } } },
+      ...(isNews
+        ? {
+            says: `Follow-up ${followUpId(work)} has no ticket yet. ${says}`,
+            toOwner: `Your follow-up has no ticket in ${server.title} yet`,
+          }
+        : {}),
+    }));
+  return Math.min(hourMs, Math.max(minuteMs, now - since));
+}
+
+/** Compare-and-set on the filing, since another replica may have taken the job over. null: nothing was stored. */
+async function update(
+  { deps, incident: { id }, followUp: { number }, filing }: Work,
+  decide: (placed: PlacedFollowUp, tx: Tx) => FollowUpStep | null | Promise<FollowUpStep | null>,
+): Promise<PlacedFollowUp | null> {
+  let stored: PlacedFollowUp | null = null;
+  await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
+    const followUp = incident.followUps?.[number - 1];
+    const step =
+      followUp?.filing?.round === filing.round && followUp.filing.sent?.at === filing.sent?.at
+        ? await decide({ incident, followUp }, tx)
+        : null;
+    stored = step === null ? null : { incident, followUp: step.followUp };
+    return step === null ? null : asIncidentStep(deps, tx, incident, step);
+  });
+  return stored;
+}

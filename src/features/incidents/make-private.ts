@@ -1,0 +1,105 @@
+// An open incident becomes private. It is hidden at once, and its work moves when Slack has created the new channel.
+
+import { digestJob } from "../../approvals/lifecycle/jobs.ts";
+import { nextStageJob } from "../../approvals/lifecycle/rings.ts";
+import { runMessage } from "../runbooks/model/run-message.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import type { Message } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isCovered, isOver } from "../../core/records/request.ts";
+import { activeRunStates } from "../../core/records/run.ts";
+import { hasEnded } from "./model/life.ts";
+import { inNewRoom } from "./model/open.ts";
+import { channelOf } from "./model/step.ts";
+import { notice } from "./model/words.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { changeIncident, livingMessages, postTo } from "./record/store-step.ts";
+import { inRoomOf } from "../../dispatch/privacy/of-request.ts";
+import { idOnly, oldMessagesStay } from "../../dispatch/privacy/words.ts";
+import { runKey } from "../runbooks/store-run.ts";
+import { storeWithCard } from "../../dispatch/request/direct-cards.ts";
+import { cardKey } from "../../dispatch/request/messages.ts";
+import { follow } from "../../dispatch/request/transition.ts";
+
+const all = Number.MAX_SAFE_INTEGER;
+
+export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promise<Incident | Refusal> {
+  return changeIncident(deps, { id, actor }, async (before, tx) => {
+    if (before.isPrivate)
+      return refuse("already-so", `${id} is already private.`, `See its channel: \`/ops incident show ${id}\``);
+    // Its request, its undo and the alerts that outlast it are all told in public.
+    if (before.isDrill)
+      return refuse(
+        "bad-argument",
+        `${id} is a drill, so it can't be private.`,
+        "For real trouble, type `/ops incident --private`",
+      );
+    if (!isOngoing(before)) return hasEnded(before);
+    const reduce = (channelId: string, key: string, said: Message) =>
+      tx.outbox.put({ ...postTo(channelId, key, said), living: true });
+    for (const { to, key } of livingMessages(before, deps.inForce().incidents))
+      await reduce(to.channelId, key, notice("lock", [`${id} is private.`]));
+    for await (const request of requestsOf(tx, id)) {
+      await tx.incidents.putPrivate(request.id, id);
+      if (!isCovered(request)) await reduce(request.card.channelId, cardKey(request), idOnly(request.id, id));
+      for (const run of await tx.runs.list({ request: request.id, limit: all }))
+        await reduce(run.channelId, runKey(run), idOnly(run.id, id));
+    }
+    const text = `${actor.name} made ${id} private.`;
+    const old = channelOf(before);
+    const said = notice("lock", [`${text} It does not go on here. ${oldMessagesStay}`]);
+    if (old !== null) await tx.outbox.put(postTo(old, `${id}:private`, said));
+    // The first of its people gets its messages where Slack refuses the channel.
+    const people = [...new Set([actor.account.userId, ...before.people])];
+    return {
+      incident: inNewRoom({ ...before, isPrivate: true, people }, deps.clock.now()),
+      happened: [{ kind: "setting", text }],
+    };
+  });
+}
+
+/** In the transaction that gives a private incident its channel. Votes stand. Answers what the channel is told. */
+export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<readonly Message[]> {
+  if (!incident.isPrivate) return [];
+  // The guard of the outbox reads from the store where the incident is.
+  await tx.incidents.put(incident);
+  const now = deps.clock.now();
+  for await (const request of requestsOf(tx, incident.id)) {
+    for (const run of await tx.runs.list({ request: request.id, states: activeRunStates, limit: all }))
+      await tx.outbox.put({
+        ...postTo(run.channelId, runKey(run), runMessage(run)),
+        living: true,
+        request: request.id,
+      });
+    const endedBefore = isOver(request) && (request.endedAt ?? 0) < incident.room.wantedAt;
+    if (isCovered(request) || endedBefore) continue;
+    // Those who have voted must still be able to take that back.
+    const directTo = [...new Set([...(request.directTo ?? []), ...request.votes.map(({ voter }) => voter.userId)])];
+    const next = {
+      ...inRoomOf(incident, request),
+      directTo,
+      revision: request.revision + 1,
+      moves: (request.moves ?? 0) + 1,
+    };
+    await storeWithCard(deps, tx, next);
+    if (next.state === "pending" || next.state === "approved")
+      await follow(deps, tx, next, [nextStageJob(next, now), digestJob(next, now)]);
+  }
+  return incident.announcedIn === null
+    ? []
+    : [notice("lock", [`${incident.id} was public before. ${oldMessagesStay}`])];
+}
+
+/** One at a time, since each may hold a large manifest. */
+async function* requestsOf(tx: Tx, incident: string): AsyncGenerator<Request> {
+  const entries = await tx.incidents.timeline([incident], { kinds: ["request"], limit: all });
+  for (const id of new Set(entries.flatMap(({ request }) => request ?? []))) {
+    const request = await tx.requests.get(id);
+    if (request?.incident === incident) yield request;
+  }
+}

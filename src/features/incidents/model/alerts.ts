@@ -1,0 +1,141 @@
+// What alerts mean for an incident: its service, its severity, and a line of its timeline.
+
+import { alertTitle, type FiredAlert } from "../../../core/records/alert.ts";
+import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../../../core/records/incident.ts";
+import { isOngoing, severities } from "../../../core/records/incident.ts";
+import type { Attachment, Message, Text } from "../../../core/messages/message.ts";
+import { bold, code, message, time } from "../../../core/messages/message.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
+import type { Bookmark } from "../../../core/ports/rooms.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { titleMost } from "./open.ts";
+import type { IncidentStep } from "./step.ts";
+import { notice } from "./words.ts";
+
+export function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
+  const configured = Object.entries(severityLabels).find(([value]) => value.toLowerCase() === label)?.[1];
+  return configured ?? severities.find((one) => one.toLowerCase() === label) ?? "P2";
+}
+
+/** An alert of an unknown cluster has no service: its incident restricts everywhere, and gives no powers. */
+export function subjectOf(alert: FiredAlert): Pick<Incident, "title" | "service"> {
+  const { cluster, unknownCluster, namespace, workload, name } = alert;
+  if (cluster !== null) return { title: alertTitle(alert), service: { cluster, namespace, name: workload } };
+  // Such alerts meet by this title, so it has nothing that differs between them.
+  const what = `${workload ?? name}${namespace === null ? "" : ` in ${namespace}`}`;
+  const value = unknownCluster?.value ? ` (${unknownCluster.value})` : "";
+  return { title: oneLine(`${what}, cluster unknown${value}`, titleMost), service: null };
+}
+
+/** The alert's query, unless it would be asked in a cluster that the alert is not of. */
+export function queryToPlot(alert: FiredAlert | null, service: Incident["service"]): string | null {
+  if (alert === null || service === null) return null;
+  return (alert.cluster ?? service.cluster) === service.cluster ? alert.query : null;
+}
+
+export type Rated = Pick<Incident, "severity" | "severityBy"> & { readonly alert: FiredAlert };
+
+/** `trusted` is empty for alerts that did not come by the webhook. Of equally bad ones, a trusted one counts, then the oldest. */
+export function worstOf(
+  alerts: readonly FiredAlert[],
+  config: IncidentsConfig,
+  trusted: Readonly<Record<string, Severity>>,
+): Rated | null {
+  const rated = alerts.map((alert): Rated => {
+    const set = Object.hasOwn(trusted, alert.name) ? trusted[alert.name] : undefined;
+    return {
+      alert,
+      severity: set ?? proposedSeverity(alert, config),
+      severityBy: set === undefined ? { kind: "proposed" } : { kind: "alert", name: alert.name },
+    };
+  });
+  return rated.sort((a, b) => rankOf(a) - rankOf(b) || a.alert.since - b.alert.since)[0] ?? null;
+}
+
+const rankOf = ({ severity, severityBy }: Omit<Rated, "alert">): number =>
+  2 * severities.indexOf(severity) + Number(settingAlert(severityBy) === null && severityBy.kind !== "person");
+
+/** The name of the alert on whose word the severity rests now. */
+const settingAlert = (by: SeveritySource): string | null =>
+  by.kind === "alert" && by.hasStopped !== true ? by.name : null;
+
+/** An alert raises the severity. It never lowers it, and never overrules a person. */
+export function withWorst(incident: Incident, worst: Rated, now: number): IncidentStep {
+  const next = { ...incident, alert: incident.alert ?? worst.alert };
+  if (incident.severityBy.kind === "person" || rankOf(worst) >= rankOf(incident)) return { incident: next };
+  const text = `Alert ${worst.alert.name} ${worst.severityBy.kind === "alert" ? "sets" : "proposes"} the severity ${worst.severity}.`;
+  return { incident: { ...next, ...worst, changedAt: now }, happened: [{ kind: "severity", text }] };
+}
+
+/** `own` have begun to fire about its own service. An alert of one name can fire once for each pod. */
+export function withSettingAlerts(before: Incident, after: Incident, own: readonly FiredAlert[]): Incident {
+  const name = settingAlert(after.severityBy);
+  if (name === null) return after;
+  const earlier = name === settingAlert(before.severityBy) ? (before.settingAlerts ?? 0) : 0;
+  return { ...after, settingAlerts: earlier + own.filter((one) => one.name === name).length };
+}
+
+/** The severity stays. The powers go with the last alert that set it: that alert was the second word. */
+export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAlert, "name">[]): IncidentStep {
+  const { severityBy, severity, id } = incident;
+  const name = settingAlert(severityBy);
+  const count = ended.filter((one) => one.name === name).length;
+  if (name === null || count === 0 || !isOngoing(incident)) return { incident };
+  const settingAlerts = Math.max(0, (incident.settingAlerts ?? 0) - count);
+  if (settingAlerts > 0) return { incident: { ...incident, settingAlerts } };
+  const text = `Alert ${name} has stopped firing. ${id} stays ${severity}, but relaxes no rule until an approver confirms that.`;
+  return {
+    incident: { ...incident, settingAlerts, severityBy: { kind: "alert", name, hasStopped: true } },
+    happened: [{ kind: "setting", text }],
+    // A severity counts only where it is typed, so there is no button.
+    says: [notice("info", [`${text} To confirm: `, code(`/ops incident severity ${id} ${severity}`)])],
+  };
+}
+
+/** `Alerts HighErrorRate (3), PodDown` */
+export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string {
+  const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
+    length === 1 ? name : `${name} (${length})`,
+  );
+  return `${alerts.length === 1 ? "Alert" : "Alerts"} ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
+}
+
+export function linksOf(alert: FiredAlert | null): readonly Bookmark[] {
+  return [
+    ...(alert?.runbook ? [{ title: "Runbook", url: alert.runbook }] : []),
+    ...(alert?.dashboard ? [{ title: "Dashboard", url: alert.dashboard }] : []),
+  ];
+}
+
+/** `errors > 0.05` has values only while it fires. The plot shows `errors`, and 0.05 as a line. */
+export function plottedOf(rule: string): { readonly query: string; readonly bounds: Picture["bounds"] } {
+  const found = /\b(and|or|unless)\b/.test(rule) ? null : /[<>]=?\s*(\d+(?:\.\d+)?)$/.exec(rule);
+  if (found === null) return { query: rule, bounds: [] };
+  return { query: rule.slice(0, found.index).trim(), bounds: [{ value: Number(found[1]), says: "threshold" }] };
+}
+
+function plotsOf({ attachments }: Message, { name, query }: FiredAlert): readonly Attachment[] {
+  const [title, { bounds }] = [`Alert ${name}`, plottedOf(query ?? "")];
+  return attachments.flatMap((file) =>
+    file.picture === undefined ? [] : [{ ...file, title, picture: { ...file.picture, title, bounds } }],
+  );
+}
+
+export function alertMessage(alert: FiredAlert, plot: Message | Refusal | null): Message {
+  const links = linksOf(alert).flatMap(({ title, url }): Text => [" · ", { kind: "link", url, text: title }]);
+  const says = alert.summary === "" ? "" : `: ${alert.summary}`;
+  return message(
+    `Alert ${alert.name}${says}`,
+    [
+      { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), says] },
+      { kind: "small", text: ["Since ", time(alert.since), ...links] },
+      ...(isRefusal(plot) ? [{ kind: "small", text: [`No plot: ${plot.message}`] } as const] : []),
+      ...(plot === null || isRefusal(plot)
+        ? []
+        : plot.parts.filter((part) => part.kind === "text" && part.icon === "warn")),
+    ],
+    plot === null || isRefusal(plot) ? [] : plotsOf(plot, alert),
+  );
+}

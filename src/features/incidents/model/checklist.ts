@@ -1,0 +1,63 @@
+// An incident's checklist. An item's button is its command, so whoever types that command ticks it too.
+
+import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
+import type { ChecklistItem, Incident } from "../../../core/records/incident.ts";
+import type { Message, Part } from "../../../core/messages/message.ts";
+import { bold, message } from "../../../core/messages/message.ts";
+import type { PersonRef } from "../../../core/person.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { refuse } from "../../../core/refusal.ts";
+import type { IncidentStep, Occasion } from "./step.ts";
+import { buttonRow, commandButton } from "./words.ts";
+
+export function withChecklist(incident: Incident, typed: string, { by, config }: Occasion): IncidentStep | Refusal {
+  const wanted = typed.toLowerCase().replaceAll(/\s+/g, "-");
+  const found = config.checklists.find(({ name }) => name.toLowerCase() === wanted);
+  if (found === undefined) {
+    const commands = config.checklists.map(({ name }) => `incident checklist ${incident.id} ${name}`);
+    return refuse(
+      "bad-argument",
+      `There is no checklist “${typed}”.`,
+      commands.length === 0 ? "An admin can add one to incidents.checklists." : `Type ${orCommands(commands)}`,
+    );
+  }
+  const items = found.items.map(
+    (item) => incident.checklist?.items.find((one) => one.title === item.title && one.command === item.command) ?? item,
+  );
+  return {
+    incident: { ...incident, checklist: { name: found.name, items } },
+    happened: [{ kind: "setting", text: `${by.name} chose the checklist ${found.name}.` }],
+  };
+}
+
+export function ticked(incident: Incident, isIt: (item: ChecklistItem) => boolean, by: PersonRef): Incident {
+  const { checklist } = incident;
+  if (checklist === null) return incident;
+  const items = checklist.items.map((item) => (isIt(item) ? { tickedBy: by.name, ...item } : item));
+  return { ...incident, checklist: { ...checklist, items } };
+}
+
+export function tickedByHand(incident: Incident, number: number, by: PersonRef): IncidentStep | Refusal {
+  const item = incident.checklist?.items[number - 1];
+  const hint = `See what is open: \`/ops incident show ${incident.id}\``;
+  if (item === undefined) return refuse("bad-argument", `The checklist of ${incident.id} has no item ${number}.`, hint);
+  if (item.tickedBy !== undefined)
+    return refuse("already-so", `${item.tickedBy} has already ticked “${item.title}”.`, hint);
+  return {
+    incident: ticked(incident, (one) => one === item, by),
+    happened: [{ kind: "setting", text: `${by.name} ticked “${item.title}”.` }],
+  };
+}
+
+export function checklistMessage(id: string, { name, items }: NonNullable<Incident["checklist"]>): Message {
+  const done = items.filter(({ tickedBy }) => tickedBy !== undefined);
+  const buttons = items.flatMap(({ title, command, tickedBy }, index) =>
+    tickedBy === undefined ? [commandButton(title, escapedText(command ?? `incident tick ${id} ${index + 1}`))] : [],
+  );
+  const heading = `Checklist ${name}: ${done.length} of ${items.length} done`;
+  return message(heading, [
+    { kind: "text", text: [bold(heading)] },
+    ...done.map(({ title, tickedBy }): Part => ({ kind: "text", icon: "ok", text: [`${title} (${tickedBy})`] })),
+    ...buttonRow(buttons),
+  ]);
+}

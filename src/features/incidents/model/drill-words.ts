@@ -1,0 +1,48 @@
+// A drill's times against their targets, and how it stands.
+
+import { drillStages } from "../../../core/records/drill.ts";
+import { type Incident, isOngoing } from "../../../core/records/incident.ts";
+import { bold, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+
+/** One line for each stage. Only what people brought about can meet a target. */
+export function drillTimes({ drill, declaredAt, acknowledgedAt }: Incident): readonly string[] {
+  if (drill === undefined) return [];
+  const { diagnosedAt, mendedAt, recoveredAt, targets } = drill;
+  const reached = {
+    acknowledge: acknowledgedAt,
+    diagnose: mendedAt === null ? diagnosedAt : Math.min(diagnosedAt ?? mendedAt, mendedAt),
+    mitigate: mendedAt,
+    recover: mendedAt === null ? null : recoveredAt,
+  };
+  return drillStages.map((stage) => {
+    const [at, target] = [reached[stage], targets[`${stage}Ms`]];
+    const took = at === null ? Infinity : Math.max(1, Math.ceil((at - declaredAt) / 1_000)) * 1_000;
+    return `${took <= target ? "✓" : "✗"} ${stage}: ${at === null ? "not reached" : durationText(took)} (target ${durationText(target)})`;
+  });
+}
+
+/** Nothing of a real incident. */
+export function drillParts(incident: Incident): readonly Piece[] {
+  const { id, drill } = incident;
+  if (drill === undefined) return [];
+  if (drill.result !== null)
+    return [
+      { kind: "code", text: drillTimes(incident).join("\n") },
+      { kind: "text", text: [drill.result] },
+    ];
+  const text = isOngoing(incident)
+    ? [
+        "This is a drill with a real fault. It ends ",
+        time(drill.endsAt),
+        ". To end it now: ",
+        code(`/ops drill stop ${id}`),
+      ]
+    : ["The results follow when the fault is gone and the pods are ready."];
+  return [{ kind: "text", text }];
+}
+
+export function drillResults(incident: Incident): Message {
+  const title = `Results of the drill ${incident.id}`;
+  return message(title, [{ kind: "text", icon: "info", text: [bold(title)] }, ...drillParts(incident)]);
+}

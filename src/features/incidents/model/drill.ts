@@ -1,0 +1,64 @@
+// What a drill's incident makes of its fault, and of what people do.
+
+import { type Incident, isOngoing, type Service, serviceText } from "../../../core/records/incident.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { changedObjects, type Plan } from "../../../core/records/plan.ts";
+import type { Request } from "../../../core/records/request.ts";
+import type { TimedChange } from "../../../core/records/timed.ts";
+import { drillResults, drillTimes } from "./drill-words.ts";
+import { isAboutTheSame } from "./open.ts";
+import type { IncidentStep } from "./step.ts";
+import { notice } from "./words.ts";
+
+/** After a drill, pods get this long to become ready and alerts to stop. It is twice Alertmanager's default group_interval. */
+export const settleMs = 10 * 60_000;
+
+export const serviceOfObject = ({ cluster, namespace, name }: ObjectRef): Service => ({ cluster, namespace, name });
+
+export function realIncidentOn(open: readonly Incident[], object: ObjectRef): Incident | undefined {
+  return open.find((one) => !one.isDrill && isAboutTheSame(one, { title: "", service: serviceOfObject(object) }));
+}
+
+/** The title reaches every card, call and audit line. Approvers must not take the change itself for make-believe. */
+export function markedAsInDrill(plan: Plan): Plan {
+  return { ...plan, isInDrill: true, title: `Drill, real change: ${plan.title}` };
+}
+
+/** The bot's own diagnosis comes at once and says nothing about the team, so their first proposed change counts. */
+export function withProposal(incident: Incident, { plan, createdAt }: Request): Incident {
+  const { drill, service } = incident;
+  if (drill?.diagnosedAt !== null || service === null || !isOngoing(incident)) return incident;
+  const isAboutIt = changedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
+  return isAboutIt ? { ...incident, drill: { ...drill, diagnosedAt: createdAt } } : incident;
+}
+
+export function endedDrill(incident: Incident, why: string, now: number): IncidentStep {
+  const text = `The drill has ended. ${why}`;
+  return {
+    incident: { ...incident, state: "resolved", endedAt: now, changedAt: now },
+    happened: [{ kind: "state", text }],
+    says: [notice("info", [text])],
+  };
+}
+
+type Fault = Pick<TimedChange, "ending" | "outcome"> & { readonly isReady: boolean };
+
+/** null when there is nothing new. */
+export function drillStep(stored: Incident, { ending, outcome, isReady }: Fault, now: number): IncidentStep | null {
+  const { drill: before } = stored;
+  if (before?.result !== null) return null;
+  const mendedAt = outcome?.kind === "changed" ? outcome.at : null;
+  const drill = { ...before, mendedAt, recoveredAt: before.recoveredAt ?? (isReady ? now : null) };
+  const measured = { ...stored, drill };
+  const step = ending !== null && isOngoing(stored) ? endedDrill(measured, ending.why, now) : { incident: measured };
+  if (ending === null || outcome === null || (!isReady && now < outcome.at + settleMs))
+    return JSON.stringify(step.incident) === JSON.stringify(stored) ? null : step;
+  const result = `${outcome.says} ${isReady ? "Its pods are ready." : "Its pods are NOT confirmed ready. Check the service."}`;
+  const incident = { ...step.incident, drill: { ...drill, result } };
+  const text = `Results: ${drillTimes(incident).join(" · ")}. ${result}`;
+  return {
+    incident,
+    happened: [...(step.happened ?? []), { kind: "state", text }],
+    says: [...(step.says ?? []), drillResults(incident)],
+  };
+}

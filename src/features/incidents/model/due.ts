@@ -1,0 +1,45 @@
+// When an incident escalates, and when its people are reminded.
+import type { Incident, IncidentsConfig, Severity } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident.ts";
+import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
+
+const dayMs = 86_400_000;
+
+export function schedulesFor({ service, alert }: Incident, { escalation }: IncidentsConfig): readonly string[] {
+  // An alert of an unknown cluster still names its namespace.
+  const { namespace = null } = service ?? (alert?.unknownCluster === undefined ? {} : alert);
+  return escalation.find(({ namespaces }) => namespaces?.includes(namespace ?? "") ?? true)?.schedules ?? [];
+}
+
+export function responseDue(from: number, severity: Severity, config: IncidentsConfig): number {
+  const { respondWithin } = config.severities[severity];
+  if (respondWithin !== "next-business-day") return from + respondWithin;
+  const { days, fromMinute } = config.businessDays;
+  const { year, month, day } = zonedAt(from, config.timeZone);
+  const mornings = Array.from({ length: 8 }, (_, index) => Date.UTC(year, month - 1, day + index))
+    .filter((midnight) => days.includes(new Date(midnight).getUTCDay() || 7))
+    .map((midnight) => reachedAt(midnight + fromMinute * 60_000, config.timeZone));
+  return Math.min(...mornings.filter((morning) => morning > from));
+}
+
+/** The first step is at once. The one after the last schedule tells everybody. null: there is no further step. */
+export function escalationDue(incident: Incident, config: IncidentsConfig): number | null {
+  const { steps, at } = incident.escalation;
+  if (!isOngoing(incident)) return null;
+  if (steps === 0) return at;
+  if (incident.roles.lead !== undefined || steps > Math.max(1, schedulesFor(incident, config).length)) return null;
+  return responseDue(at, incident.severity, config);
+}
+
+export function updateDue({ update, openedAt, severity }: Incident, config: IncidentsConfig): number {
+  return Math.max(update?.at ?? 0, openedAt) + config.severities[severity].updateEveryMs;
+}
+
+/** Once when an update is overdue. Again only after a change, or after a day, so that nobody forgets to close it. */
+export function reminderDue(incident: Incident, config: IncidentsConfig): number | null {
+  const { remindedAt, changedAt, severity } = incident;
+  if (!isOngoing(incident)) return null;
+  if (remindedAt === null) return updateDue(incident, config);
+  const { updateEveryMs } = config.severities[severity];
+  return remindedAt + (changedAt > remindedAt ? updateEveryMs : Math.max(dayMs, updateEveryMs));
+}

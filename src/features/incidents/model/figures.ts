@@ -1,0 +1,88 @@
+// Time to acknowledge and to resolve, by service and month.
+import { type Incident, serviceText } from "../../../core/records/incident.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
+import { momentText } from "../../../core/time/zone.ts";
+
+export interface Times {
+  readonly count: number;
+  /** Medians from the declaration; null where none got so far. */
+  readonly acknowledgeMs: number | null;
+  readonly resolveMs: number | null;
+}
+
+export interface Figure extends Times {
+  /** `2026-12` */
+  readonly month: string;
+  readonly service: string;
+}
+
+/** A private one is in no total either: its times could be worked out from the others. */
+export const isCounted = ({ isDrill, isPrivate, state }: Incident): boolean =>
+  !isDrill && !isPrivate && state !== "merged";
+
+function median(values: readonly number[]): number | null {
+  const sorted = values.toSorted((a, b) => a - b);
+  const [low, high] = [sorted[Math.ceil(sorted.length / 2) - 1], sorted[Math.floor(sorted.length / 2)]];
+  return low === undefined || high === undefined ? null : (low + high) / 2;
+}
+
+export function timesOf(incidents: readonly Incident[]): Times {
+  const until = (key: "acknowledgedAt" | "endedAt") =>
+    median(incidents.flatMap((one) => (one[key] === null ? [] : [one[key] - one.declaredAt])));
+  return { count: incidents.length, acknowledgeMs: until("acknowledgedAt"), resolveMs: until("endedAt") };
+}
+
+/** The newest month first, and in it the service with the most incidents. */
+export function figuresOf(incidents: readonly Incident[], zone: string): readonly Figure[] {
+  const isOneCluster = new Set(incidents.flatMap(({ service }) => service?.cluster ?? [])).size === 1;
+  const nameOf = ({ service }: Incident): string =>
+    service === null
+      ? "no service"
+      : serviceText(service).slice(isOneCluster && service.namespace ? service.cluster.length + 1 : 0);
+  return [...Map.groupBy(incidents, ({ declaredAt }) => momentText(declaredAt, zone).slice(0, 7))]
+    .flatMap(([month, some]) =>
+      [...Map.groupBy(some, nameOf)].map(([service, own]) => ({ month, service, ...timesOf(own) })),
+    )
+    .sort((a, b) => b.month.localeCompare(a.month) || b.count - a.count || a.service.localeCompare(b.service));
+}
+
+const halfMonthMs = 14 * 86_400_000;
+/** The middle of a month is in that month in every zone. */
+const middleOf = (month: string): number => Date.parse(`${month}-15T12:00Z`);
+
+/** A line for each service, the slowest first. null: there is no value. */
+export function figuresPicture(
+  figures: readonly Figure[],
+  what: "acknowledge" | "resolve",
+  zone: string,
+): Picture | null {
+  const msOf = (figure: Figure | undefined) => figure?.[`${what}Ms`] ?? null;
+  const known = figures.filter((one) => msOf(one) !== null).sort((a, b) => (msOf(b) ?? 0) - (msOf(a) ?? 0));
+  if (known.length === 0) return null;
+  const middles = figures.map(({ month }) => middleOf(month));
+  const [first, last] = [Math.min(...middles), Math.max(...middles)];
+  const months: number[] = [];
+  for (const day = new Date(first); day.getTime() <= last; day.setUTCMonth(day.getUTCMonth() + 1))
+    months.push(day.getTime());
+  const [unit, unitMs] =
+    (msOf(known[0]) ?? 0) > 5 * 3_600_000 ? (["hours", 3_600_000] as const) : (["minutes", 60_000] as const);
+  const series = [...Map.groupBy(known, ({ service }) => service)].map(([name, own]) => ({
+    name,
+    points: months.map((at) => {
+      const ms = msOf(own.find(({ month }) => middleOf(month) === at));
+      return [at, ms === null ? null : ms / unitMs] as const;
+    }),
+  }));
+  const title = `Median ${unit} to ${what}${series.length === 1 ? `: ${series[0]?.name}` : ""}`;
+  return {
+    title,
+    unit: "",
+    fromMs: first - halfMonthMs,
+    untilMs: last + halfMonthMs,
+    zone,
+    series,
+    months,
+    moments: [],
+    bounds: [],
+  };
+}

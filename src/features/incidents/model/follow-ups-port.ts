@@ -1,0 +1,32 @@
+// Follow-ups as verbs work with them. Dates are as people typed them.
+
+import type { Asking } from "../../../core/verbs/action.ts";
+import type { FollowUpId, PlacedFollowUp } from "../../../core/records/follow-up.ts";
+import type { PersonRef } from "../../../core/person.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+
+export interface NewFollowUp {
+  readonly text: string;
+  readonly owner: PersonRef;
+  readonly due: string | undefined;
+}
+
+export type FollowUpAct =
+  | { readonly kind: "done" | "ticket" }
+  | { readonly kind: "assign"; readonly owner: PersonRef }
+  | { readonly kind: "postpone"; readonly due: string };
+
+export interface FollowUpList {
+  /** Open ones first, by due date. */
+  readonly shown: readonly PlacedFollowUp[];
+  /** The ids of those whose incident is private. */
+  readonly hidden: readonly string[];
+  readonly isCut: boolean;
+}
+
+export interface FollowUps {
+  add(incident: string | undefined, wanted: NewFollowUp, asking: Asking): Promise<PlacedFollowUp | Refusal>;
+  act(id: FollowUpId, act: FollowUpAct, asking: Asking): Promise<PlacedFollowUp | Refusal>;
+  /** `which` is `mine`, `open` or an incident's id. */
+  list(which: string, asking: Asking): Promise<FollowUpList | Refusal>;
+}

@@ -1,0 +1,50 @@
+// When a follow-up is due, and when its owner is reminded. Days are counted in the time zone of incidents.
+
+import type { FollowUp } from "../../../../core/records/follow-up.ts";
+import type { IncidentsConfig } from "../../../../core/records/incident.ts";
+import { type Refusal, refuse } from "../../../../core/refusal.ts";
+import { momentText, reachedAt } from "../../../../core/time/zone.ts";
+import type { Occasion } from "../step.ts";
+
+const dayMs = 86_400_000;
+const weekdays = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"];
+
+export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => momentText(ms, timeZone).slice(0, 10);
+
+/** A day is its midnight in UTC, so that days can be added across a change of clocks. */
+const dayOf = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
+
+/** The last minute of the day that was typed. `3d` and `2w` count from `from`. */
+export function readDue(typed: string, { now, config }: Omit<Occasion, "by">, from = now): number | Refusal {
+  const today = dayOf(now, config);
+  const day = dayNamed(typed.toLowerCase(), today, dayOf(from, config));
+  if (day >= today && day <= today + 366 * dayMs) return reachedAt(day + dayMs - 60_000, config.timeZone);
+  const why = Number.isNaN(day) ? "not a date" : day < today ? "in the past" : "more than a year from now";
+  return refuse(
+    "bad-argument",
+    `“${typed}” is ${why}.`,
+    `Write it like tomorrow, friday, 3d, 2w or ${dueText(now + 7 * dayMs, config)}.`,
+  );
+}
+
+function dayNamed(word: string, today: number, from: number): number {
+  const [, count, unit] = /^(\d{1,4})([dw])$/.exec(word) ?? [];
+  if (count !== undefined) return from + Number(count) * (unit === "w" ? 7 : 1) * dayMs;
+  if (word === "today") return today;
+  if (word === "tomorrow") return today + dayMs;
+  const weekday = weekdays.findIndex((name) => word.length >= 3 && name.startsWith(word));
+  if (weekday >= 0) return today + ((weekday - new Date(today).getUTCDay() + 7) % 7 || 7) * dayMs;
+  // Date.parse takes 30 February.
+  return new Date(word).toJSON()?.slice(0, 10) === word ? Date.parse(word) : Number.NaN;
+}
+
+/** On the morning of the due date and then weekly, on business days only. null once it is done. */
+export function nextReminder({ dueAt, doneAt, remindedAt = null }: FollowUp, config: IncidentsConfig): number | null {
+  if (doneAt !== null) return null;
+  const { days, fromMinute } = config.businessDays;
+  const first = remindedAt === null ? dayOf(dueAt, config) : dayOf(remindedAt, config) + 7 * dayMs;
+  const day = weekdays
+    .map((_, index) => first + index * dayMs)
+    .find((one) => days.includes(new Date(one).getUTCDay() || 7));
+  return reachedAt((day ?? first) + fromMinute * 60_000, config.timeZone);
+}

@@ -1,0 +1,71 @@
+// A follow-up in Slack and in a tracker.
+
+import { sentence } from "../../../../core/verbs/command-text.ts";
+import type { PlacedFollowUp } from "../../../../core/records/follow-up.ts";
+import type { Incident, IncidentsConfig } from "../../../../core/records/incident.ts";
+import { bold, type Message, message, type Part, type Text } from "../../../../core/messages/message.ts";
+import type { TicketDraft } from "../../../../core/ports/tracker.ts";
+import type { Occasion } from "../step.ts";
+import { buttonRow, commandButton } from "../words.ts";
+import { dueText } from "./dates.ts";
+
+export const followUpId = ({ incident, followUp }: PlacedFollowUp): string => `${incident.id}.${followUp.number}`;
+
+const drillMark = ({ isDrill }: Incident): string => (isDrill ? "Drill: " : "");
+
+/** Only for people who may know of its incident. */
+export function followUpLine(placed: PlacedFollowUp, { now, config }: Omit<Occasion, "by">): Text {
+  const { text, owner, dueAt, doneAt, ticket, filing } = placed.followUp;
+  const state = doneAt === null ? `${dueAt < now ? "overdue since" : "due"} ${dueText(dueAt, config)}` : "done";
+  const link: Text = ticket === null ? [] : [" · ", { kind: "link", url: ticket.url, text: ticket.id }];
+  const trouble = doneAt === null && filing?.trouble ? sentence(` · ${filing.trouble.says}`) : [];
+  return [
+    bold(followUpId(placed)),
+    ` ${drillMark(placed.incident)}${text} · ${owner.name} · ${state}`,
+    ...link,
+    ...trouble,
+  ];
+}
+
+/** A direct message outlasts the membership of a private incident, so it has only the id. */
+export function ownerMessage(heading: string, all: readonly PlacedFollowUp[], occasion: Omit<Occasion, "by">): Message {
+  const parts = all.slice(0, 10).flatMap((placed): Part[] => {
+    const id = followUpId(placed);
+    return [
+      {
+        kind: "text",
+        text: placed.incident.isPrivate
+          ? sentence(`${id} is private. To read it: \`/ops followups\``)
+          : followUpLine(placed, occasion),
+      },
+      ...buttonRow([
+        commandButton("Done", `followup done ${id}`),
+        commandButton("A week later", `followup postpone ${id}`),
+      ]),
+    ];
+  });
+  const more: Part[] = all.length > 10 ? [{ kind: "small", text: sentence("To see all: `/ops followups`") }] : [];
+  return message(`${heading}: ${all.map(followUpId).join(", ")}`, [
+    { kind: "text", text: [bold(heading)] },
+    ...parts,
+    ...more,
+  ]);
+}
+
+export function ticketDraft(placed: PlacedFollowUp, config: IncidentsConfig): TicketDraft {
+  const { incident, followUp } = placed;
+  const id = followUpId(placed);
+  // The time tells apart the incidents of two bots that share a project.
+  const marker = `cs${incident.id.replace("-", "")}n${followUp.number}t${incident.declaredAt.toString(36)}`;
+  if (incident.isPrivate) return { marker, title: `${drillMark(incident)}Follow-up ${id}`, lines: [id] };
+  return {
+    marker,
+    title: `${drillMark(incident)}${id}: ${followUp.text}`,
+    lines: [
+      followUp.text,
+      `Owner: ${followUp.owner.name}`,
+      `Due: ${dueText(followUp.dueAt, config)}`,
+      `From ${incident.isDrill ? "drill" : "incident"} ${incident.id}: ${incident.title}`,
+    ],
+  };
+}

@@ -1,0 +1,169 @@
+// What each act of a person makes of an incident.
+
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident.ts";
+import type { Icon, Text } from "../../../core/messages/message.ts";
+import { code, person } from "../../../core/messages/message.ts";
+import type { IncidentAct } from "../../../core/ports/incidents.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { refuse } from "../../../core/refusal.ts";
+import { tickedByHand, withChecklist } from "./checklist.ts";
+import { schedulesFor } from "./due.ts";
+import { inNewRoom } from "./open.ts";
+import type { Happening, IncidentStep, Occasion } from "./step.ts";
+import { withPeople } from "./step.ts";
+import { openWork } from "./summary.ts";
+import { leadButton, lengthText, notice, updateButton } from "./words.ts";
+
+export function actOn(incident: Incident, act: IncidentAct, occasion: Occasion): IncidentStep | Refusal {
+  if (incident.isDrill && (act.kind === "service" || (act.kind === "reopen" && !isOngoing(incident))))
+    return refuse(
+      "bad-argument",
+      `${incident.id} is a drill, so it can't ${act.kind === "service" ? "move to another service" : "be reopened"}.`,
+      "For real trouble, type `/ops incident`",
+    );
+  if (act.kind === "reopen") return reopened(incident, act.text, occasion);
+  if (!isOngoing(incident)) return hasEnded(incident);
+  const { by, now } = occasion;
+  switch (act.kind) {
+    case "role":
+      return withRole(incident, act, occasion);
+    case "severity": {
+      const text = `${by.name} ${act.severity === incident.severity ? "confirmed the severity" : `changed the severity from ${incident.severity} to`} ${act.severity}.`;
+      return news(
+        { ...incident, severity: act.severity, severityBy: { kind: "person", person: by }, changedAt: now },
+        { kind: "severity", text },
+        "warn",
+      );
+    }
+    case "service": {
+      // Whoever set the severity meant the service of then: its powers do not move to another.
+      const next: Incident = {
+        ...incident,
+        service: act.service,
+        readAs: by.userId,
+        severityBy: { kind: "proposed" },
+        cause: null,
+        impact: null,
+      };
+      const text = `${by.name} set the service to ${serviceText(act.service)}.`;
+      return {
+        incident: withItsOnCall(next, incident, occasion),
+        happened: [{ kind: "setting", text }],
+        says: [notice("info", [text])],
+      };
+    }
+    case "mitigate": {
+      if (incident.state === "mitigated")
+        return refuse(
+          "already-so",
+          `${incident.id} is already mitigated.`,
+          `To end it: \`/ops incident resolve ${incident.id}\``,
+        );
+      const text = withWords(`${by.name} marked it as mitigated`, act.text);
+      return news({ ...incident, state: "mitigated", mitigatedAt: now, changedAt: now }, { kind: "state", text }, "ok");
+    }
+    case "resolve":
+      return resolved(incident, act.text, occasion);
+    case "checklist":
+      return withChecklist(incident, act.name, occasion);
+    case "tick":
+      return tickedByHand(incident, act.item, by);
+    case "join": {
+      const room = { ...incident.room, invited: incident.room.invited.filter((userId) => userId !== by.userId) };
+      return { incident: withPeople({ ...incident, room }, [by.userId]) };
+    }
+  }
+}
+
+/** Another escalation path begins with its first schedule. */
+function withItsOnCall(next: Incident, before: Incident, { config, now }: Occasion): Incident {
+  const isSame = schedulesFor(next, config).join() === schedulesFor(before, config).join();
+  return isSame ? next : { ...next, escalation: { steps: 0, at: now } };
+}
+
+export function hasEnded({ id, mergedInto }: Incident): Refusal {
+  return mergedInto === null
+    ? refuse("incident-over", `${id} is resolved.`, `If the trouble is back: \`/ops incident reopen ${id}\``)
+    : refuse(
+        "incident-over",
+        `${id} was merged into ${mergedInto}.`,
+        `Go on there: \`/ops incident show ${mergedInto}\``,
+      );
+}
+
+const withWords = (sentence: string, words: string): string =>
+  words === "" ? `${sentence}.` : `${sentence}: ${words}`;
+
+/** Stakeholders want to know this, so the channel is offered an update. */
+function news(incident: Incident, happening: Happening, icon: Icon): IncidentStep {
+  return { incident, happened: [happening], says: [notice(icon, [happening.text], [updateButton(incident)])] };
+}
+
+function withRole(
+  incident: Incident,
+  { role, to }: Extract<IncidentAct, { kind: "role" }>,
+  { by, now }: Occasion,
+): IncidentStep | Refusal {
+  const before = incident.roles[role];
+  if (before?.userId === to.userId)
+    return refuse(
+      "already-so",
+      `${to.name} already has the role ${role} in ${incident.id}.`,
+      `To hand it over: \`/ops incident role ${incident.id} ${role} @PERSON\``,
+    );
+  const isOwn = by.userId === to.userId;
+  const text = `${by.name} ${isOwn ? "took" : "gave"} the role ${role}${before === undefined || before.userId === by.userId ? "" : ` from ${before.name}`}${isOwn ? "" : ` to ${to.name}`}.`;
+  const acknowledgedAt = incident.acknowledgedAt ?? (role === "lead" ? now : null);
+  const next = withPeople({ ...incident, roles: { ...incident.roles, [role]: to }, acknowledgedAt }, [to.userId]);
+  const told = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
+  const said = notice("info", [...told.flatMap(({ userId }) => [person(userId), " "]), text]);
+  const handOver = before === undefined ? [] : openWork(next);
+  return {
+    incident: next,
+    happened: [{ kind: "role", text }],
+    says: [{ ...said, summary: text, parts: [...said.parts, ...handOver] }],
+  };
+}
+
+function resolved(incident: Incident, words: string, { by, now, config }: Occasion): IncidentStep {
+  const next: Incident = { ...incident, state: "resolved", endedAt: now, changedAt: now };
+  const text = withWords(`${by.name} resolved it after ${lengthText(now - incident.openedAt)}`, words);
+  const said = notice("ok", [text], [updateButton(next)]);
+  const { firing } = incident.alerts;
+  const more: Text = [
+    firing === 0
+      ? ""
+      : `Alerts that still fire: ${firing}. ${incident.isDrill ? "If they go on, they open a real incident" : "They open no new incident"}. `,
+    ...(incident.room.channelId === null
+      ? []
+      : [`This channel will be archived in ${lengthText(config.archiveAfterMs)}. `]),
+    "If the trouble is back: ",
+    code(incident.isDrill ? "/ops incident" : `/ops incident reopen ${incident.id}`),
+  ];
+  return {
+    incident: next,
+    happened: [{ kind: "state", text }],
+    says: [{ ...said, parts: [...said.parts, { kind: "small", text: more }] }],
+  };
+}
+
+/** Roles and the severity's powers do not come back: those who held them may be asleep. */
+function reopened(incident: Incident, words: string, { by, now }: Occasion): IncidentStep | Refusal {
+  if (incident.state === "merged") return hasEnded(incident);
+  if (incident.state === "open")
+    return refuse("already-so", `${incident.id} is open.`, `See it: \`/ops incident show ${incident.id}\``);
+  const open: Incident = { ...withPeople(incident, [by.userId]), state: "open", mitigatedAt: null, changedAt: now };
+  const happening = { kind: "state", text: withWords(`${by.name} reopened it`, words) } as const;
+  if (incident.state === "mitigated") return news(open, happening, "stop");
+  const next: Incident = {
+    ...(incident.room.isArchived ? inNewRoom(open, now) : open),
+    ...{ openedAt: now, endedAt: null, roles: {}, severityBy: { kind: "proposed" }, latest: null },
+    ...{ escalation: { steps: 0, at: now }, remindedAt: null, readAs: by.userId },
+  };
+  return {
+    incident: next,
+    happened: [happening],
+    says: [notice("stop", [happening.text], [leadButton(next), updateButton(next)])],
+  };
+}

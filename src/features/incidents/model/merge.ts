@@ -1,0 +1,59 @@
+// Two incidents that are one: the first ends, and the second gets its people, alerts and timeline.
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing, isWorse } from "../../../core/records/incident.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { refuse } from "../../../core/refusal.ts";
+import { hasEnded } from "./life.ts";
+import type { IncidentStep, Occasion } from "./step.ts";
+import { withPeople } from "./step.ts";
+import { notice, roomSpan } from "./words.ts";
+
+export function mergeSteps(
+  from: Incident,
+  into: Incident,
+  { by, now }: Occasion,
+): readonly [IncidentStep, IncidentStep] | Refusal {
+  const ended = [from, into].find((one) => !isOngoing(one));
+  if (ended !== undefined) return hasEnded(ended);
+  const why = whyApart(from, into);
+  if (why !== null)
+    return refuse(
+      "bad-argument",
+      `${from.id} can't be merged into ${into.id}: ${why}.`,
+      `To end it instead: \`/ops incident resolve ${from.id}\``,
+    );
+  const text = `${by.name} merged ${from.id} into ${into.id}.`;
+  const passed = from.bound === undefined ? "" : ` Its grants and silences now end with ${into.id}.`;
+  const times = [from.acknowledgedAt, into.acknowledgedAt].filter((at) => at !== null);
+  const next: Incident = {
+    ...withPeople(into, from.people),
+    // A severity that was set for another incident gives no powers in this one.
+    ...(isWorse(from.severity, into.severity) ? { severity: from.severity, severityBy: { kind: "proposed" } } : {}),
+    roles: { ...from.roles, ...into.roles },
+    acknowledgedAt: times.length === 0 ? null : Math.max(into.declaredAt, Math.min(...times)),
+    startedAt: Math.min(from.startedAt, into.startedAt),
+    alerts: { all: from.alerts.all + into.alerts.all, firing: from.alerts.firing + into.alerts.firing },
+    ...(from.truncatedGroups && { truncatedGroups: [...(into.truncatedGroups ?? []), ...from.truncatedGroups] }),
+    merged: [...into.merged, from.id, ...from.merged],
+    ...(from.bound && { bound: [...(into.bound ?? []), ...from.bound] }),
+    linked: into.linked.filter((id) => id !== from.id),
+    changedAt: now,
+  };
+  return [
+    {
+      incident: { ...from, state: "merged", mergedInto: into.id, endedAt: now },
+      says: [notice("info", [text, " Go on in ", roomSpan(into), "."])],
+    },
+    {
+      incident: next,
+      happened: [{ kind: "state", text }],
+      says: [notice("info", [text, ` It was “${from.title}”, in `, roomSpan(from), ".", passed])],
+    },
+  ];
+}
+
+function whyApart(from: Incident, into: Incident): string | null {
+  if (from.id === into.id) return "they are the same";
+  if (from.isPrivate || into.isPrivate) return "a private incident would get readers that nobody invited";
+  return from.isDrill || into.isDrill ? "one is a drill" : null;
+}

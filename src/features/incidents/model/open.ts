@@ -1,0 +1,83 @@
+// A new incident, its channel's name, and whether another one is about the same.
+
+import { accountPrefix } from "../../../core/account.ts";
+import type { Incident, Room, Service } from "../../../core/records/incident.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import type { IncidentStep, Occasion } from "./step.ts";
+
+export type Declared = Pick<Incident, "title" | "service" | "announcedIn"> &
+  Partial<Pick<Incident, "severity" | "severityBy" | "isPrivate" | "isDrill" | "linked">>;
+
+/** So many can be open at once. Each decision about duplicates reads all of them. */
+export const mostOngoing = 200;
+export const titleMost = 150;
+
+export function openIncident(id: string, declared: Declared, { by, now, config }: Occasion): IncidentStep {
+  const named = { id, isPrivate: false, isDrill: false, ...declared, title: oneLine(declared.title, titleMost) };
+  const title = named.title.toLowerCase();
+  const checklist =
+    config.checklists.find(({ words = [] }) => words.some((word) => title.includes(word.toLowerCase()))) ??
+    config.checklists[0];
+  const incident: Incident = {
+    ...{
+      revision: 0,
+      state: "open",
+      severity: "P2",
+      severityBy: { kind: "proposed" },
+      declaredBy: by,
+      readAs: by.userId,
+    },
+    ...{ startedAt: now, declaredAt: now, openedAt: now, changedAt: now },
+    ...{ acknowledgedAt: null, mitigatedAt: null, endedAt: null, remindedAt: null, update: null },
+    ...{ roles: {}, people: by.userId.startsWith(accountPrefix) ? [] : [by.userId], escalation: { steps: 0, at: now } },
+    ...{ room: roomFor(named, 1, now), formerChannels: [], linked: [], merged: [], mergedInto: null },
+    ...{ alert: null, alerts: { all: 0, firing: 0 }, impact: null, cause: null, latest: null },
+    checklist: checklist === undefined ? null : { name: checklist.name, items: checklist.items },
+    ...named,
+  };
+  return {
+    incident,
+    happened: [{ kind: "declared", text: `${by.name} declared “${incident.title}” as ${incident.severity}.` }],
+  };
+}
+
+/** A bot can neither unarchive a channel nor make one private, so the incident moves. */
+export function inNewRoom(incident: Incident, now: number): Incident {
+  const { channelId } = incident.room;
+  const formerChannels = [...incident.formerChannels, ...(channelId === null ? [] : [channelId])];
+  return { ...incident, formerChannels, room: roomFor(incident, formerChannels.length + 1, now) };
+}
+
+/** Slack's admins see the names of private channels, so these tell nothing. */
+function roomFor(
+  of: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
+  count: number,
+  now: number,
+): Room {
+  // An alert of an unknown cluster gives no service, but still names a workload.
+  const workload = of.service === null && of.alert?.unknownCluster !== undefined ? of.alert.workload : null;
+  const about = of.isPrivate ? "private" : (of.service?.name ?? workload ?? of.title).slice(0, 40);
+  const words = [of.id, of.isDrill ? "drill" : "", about, count === 1 ? "" : count].join(" ");
+  const plain = words.normalize("NFKD").replaceAll(/\p{M}/gu, "").toLowerCase();
+  const name = (plain.match(/[a-z0-9]+/g) ?? []).join("-").slice(0, 70);
+  return { wantedAt: now, name, channelId: null, fallback: null, topic: "", invited: [], isArchived: false };
+}
+
+/** Where the cluster could not say which service is meant, the titles tell. */
+export function isAboutTheSame(
+  one: Pick<Incident, "title" | "service">,
+  other: Pick<Incident, "title" | "service">,
+): boolean {
+  const [a, b] = [one.service, other.service];
+  if (a !== null && b !== null) {
+    if (a.cluster !== b.cluster || (a.namespace ?? b.namespace) !== (b.namespace ?? a.namespace)) return false;
+    if (a.name !== null && b.name !== null) return a.name === b.name;
+  }
+  const mentions = (title: string, service: Service | null) => namesIn(title).includes(service?.name ?? "");
+  return one.title.toLowerCase() === other.title.toLowerCase() || mentions(one.title, b) || mentions(other.title, a);
+}
+
+/** The words that could be a target. */
+export function namesIn(title: string): readonly string[] {
+  return [...new Set(title.toLowerCase().match(/[a-z0-9](?:[a-z0-9.:/-]*[a-z0-9])?/g) ?? [])];
+}

@@ -1,0 +1,51 @@
+// Links to pages of outside systems that show the target around the time of the trouble. Nothing is asked for them.
+import { mixedWarning, viewOf } from "../../../core/config/cluster-scope.ts";
+import type { Part, Text } from "../../../core/messages/message.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import type { PagePlace } from "../../../core/ports/pages.ts";
+import type { Systems } from "../../../core/ports/systems.ts";
+
+export interface Page {
+  readonly title: string;
+  readonly url: string;
+}
+
+const hourMs = 3_600_000;
+/** What led to it is seen too. */
+const beforeMs = 900_000;
+
+export function pagesAbout(
+  systems: Pick<Systems, "pages">,
+  target: Target,
+  when: { readonly cluster: string; readonly since: number | null; readonly at: number },
+): readonly Page[] {
+  const { cluster, since, at } = when;
+  const time = { fromMs: Math.min(at - hourMs, (since ?? at) - beforeMs), untilMs: at };
+  const place = placeOf(target);
+  if (place === null) return [];
+  return systems.pages().flatMap(({ pages, title, clusters, clusterScope }) => {
+    const url =
+      clusters.length === 0 || clusters.includes(cluster) ? pages.about({ ...place, ...time, cluster }) : null;
+    const isMixed = mixedWarning(title, viewOf(clusterScope, cluster)) !== null;
+    return url === null ? [] : [{ title: isMixed ? `${title} (choose ${cluster} there)` : title, url }];
+  });
+}
+
+export function linksTo(pages: readonly Page[]): readonly Part[] {
+  if (pages.length === 0) return [];
+  return [
+    {
+      kind: "small",
+      text: pages.flatMap(
+        ({ title, url }, index): Text => [...(index === 0 ? [] : [" · "]), { kind: "link", url, text: title }],
+      ),
+    },
+  ];
+}
+
+function placeOf(target: Target): Pick<PagePlace, "namespace" | "object"> | null {
+  if (target.kind === "namespace") return { namespace: target.namespace, object: null };
+  if (target.kind !== "object" || target.object.namespace === null) return null;
+  const { namespace, name, kind } = target.object;
+  return { namespace, object: { kind: kind.kind, name } };
+}

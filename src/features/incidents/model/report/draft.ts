@@ -1,0 +1,88 @@
+// Drafts the report of an incident from its record. The same facts give the same text.
+import type { TimelineEntry } from "../../../../core/records/incident.ts";
+import { entryText, zonedText } from "../words.ts";
+import { diagnosisOf, entriesOf, lineMaker, type ReportFacts, sourcesOf } from "./facts.ts";
+import { markdownOf, type ReportLine } from "./markdown.ts";
+import { impactLines, summaryLines } from "./overview.ts";
+import { plotName, plotText } from "./plots.ts";
+
+const timelineMost = 150;
+
+export function draftReport(facts: ReportFacts): string {
+  const { incident, deeds, plots, zone } = facts;
+  const { id, isDrill, title } = incident;
+  const orElse = (lines: readonly ReportLine[], text: string) =>
+    lines.length > 0 ? lines : lineMaker(facts)("None recorded", text);
+  const done = deeds.map(
+    ({ at, says, request, url }): ReportLine => ({
+      label: zonedText(at, zone),
+      text: says,
+      sources: [{ request, url }],
+    }),
+  );
+  const plotted = plots.map(
+    ({ picture, source }, index): ReportLine => ({
+      label: plotName(id, index),
+      text: plotText(picture, zone),
+      sources: [source],
+    }),
+  );
+  return markdownOf(`${isDrill ? "Drill" : "Incident"} report ${id}: ${title}`, [
+    { title: "Summary", lines: summaryLines(facts) },
+    { title: "Impact", lines: impactLines(facts) },
+    { title: "Contributing factors", lines: orElse(factorLines(facts), "The bot found no cause. Add what you know.") },
+    { title: "What was done", lines: orElse(done, "Nobody requested a change through the bot.") },
+    { title: "Follow-ups", lines: orElse(followUpLines(facts), "Nobody has added a follow-up.") },
+    { title: "Plots", lines: plotted },
+    { title: "Timeline", lines: timelineLines(facts) },
+  ]);
+}
+
+function factorLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, merged } = facts;
+  const line = lineMaker(facts);
+  const late = entriesOf(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
+  return [
+    ...[incident, ...merged].flatMap((one) =>
+      line(`Likely cause${one === incident ? "" : ` of ${one.id}`} (guess)`, one.cause, diagnosisOf(facts, one)),
+    ),
+    ...line("Response time missed", late?.text, late),
+  ];
+}
+
+function followUpLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, merged, entries, zone } = facts;
+  return [incident, ...merged].flatMap(({ id, followUps = [] }) =>
+    followUps.map(({ number, text, owner, dueAt, doneAt, ticket }): ReportLine => {
+      const entry = entries.find((one) => one.incident === id && one.key === `follow-up:${number}`);
+      return {
+        label: `Follow-up ${number}${id === incident.id ? "" : ` of ${id}`}`,
+        text: `${text} · owner ${owner.name} · due ${zonedText(dueAt, zone)} · ${doneAt === null ? "open" : `done ${zonedText(doneAt, zone)}`}`,
+        sources: [...sourcesOf(facts, entry), ...(ticket === null ? [] : [{ link: ticket.id, url: ticket.url }])],
+      };
+    }),
+  );
+}
+
+/** What a long timeline loses first. */
+const noiseOf = ({ kind }: TimelineEntry): number => ["note", "request", "setting", "alert", "query"].indexOf(kind);
+
+function timelineLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, zone } = facts;
+  const line = lineMaker(facts);
+  const all = facts.entries.filter(({ kind, isDeleted }) => kind !== "join" && isDeleted !== true);
+  const kept = new Set(all.toSorted((a, b) => noiseOf(a) - noiseOf(b)).slice(0, timelineMost));
+  const more = `These are the ${timelineMost} main entries. The command “incident timeline ${incident.id}” shows the others.`;
+  return [
+    ...all
+      .filter((entry) => kept.has(entry))
+      .flatMap((entry) =>
+        line(
+          `${zonedText(entry.at, zone)}${entry.incident === incident.id ? "" : `, in ${entry.incident}`}`,
+          entryText(entry),
+          entry,
+        ),
+      ),
+    ...line("Shortened", all.length > kept.size ? more : null),
+  ];
+}

@@ -1,0 +1,52 @@
+// What a report is drafted from, and how its lines find their sources there.
+import type { Incident, TimelineEntry, TimelineKind } from "../../../../core/records/incident.ts";
+import type { Plot } from "../../../../core/records/incident-report.ts";
+import type { ReportLine, Source, Sources } from "./markdown.ts";
+
+export interface Deed {
+  readonly request: string;
+  readonly url: string | null;
+  readonly at: number;
+  /** Sentences: what, how it ended, who requested it and who approved it. */
+  readonly says: string;
+}
+
+export interface ReportFacts {
+  readonly incident: Incident;
+  readonly merged: readonly Incident[];
+  /** Of all of them, oldest first. Every incident has at least its declaration. */
+  readonly entries: readonly TimelineEntry[];
+  readonly deeds: readonly Deed[];
+  readonly plots: readonly Plot[];
+  readonly zone: string;
+  readonly linkTo: (message: NonNullable<TimelineEntry["message"]>) => string | null;
+}
+
+/** Without an entry: the records of the whole timeline. */
+export function sourcesOf({ entries, linkTo }: ReportFacts, entry?: TimelineEntry): Sources {
+  if (entry === undefined) {
+    const records = entries.map(({ seq }) => seq);
+    return [{ record: Math.min(...records), to: Math.max(...records) }];
+  }
+  const url = entry.message === undefined || entry.isDeleted === true ? null : linkTo(entry.message);
+  const message: readonly Source[] = url === null ? [] : [{ link: "message", url }];
+  return [{ record: entry.seq }, ...message];
+}
+
+export function entriesOf(
+  { entries, incident }: ReportFacts,
+  kind: TimelineKind,
+  { id } = incident,
+): readonly TimelineEntry[] {
+  return entries.filter((entry) => entry.incident === id && entry.kind === kind);
+}
+
+export function diagnosisOf(facts: ReportFacts, incident: Incident): TimelineEntry | undefined {
+  return entriesOf(facts, "evidence", incident).findLast(({ text }) => text.startsWith("Diagnosis:"));
+}
+
+/** No line where there is no text. */
+export function lineMaker(facts: ReportFacts) {
+  return (label: string, text: string | null | undefined, entry?: TimelineEntry): readonly ReportLine[] =>
+    text ? [{ label, text, sources: sourcesOf(facts, entry) }] : [];
+}

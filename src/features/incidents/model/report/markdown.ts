@@ -1,0 +1,57 @@
+// A report as Markdown. A line can't be written without a source, and all its text is escaped here.
+import { oneLine } from "../../../../core/text/one-line.ts";
+
+export type Source =
+  | { readonly record: number; readonly to?: number }
+  | { readonly request: string; readonly url: string | null }
+  | { readonly metric: string }
+  | { readonly link: string; readonly url: string };
+
+export type Sources = readonly [Source, ...Source[]];
+
+export interface ReportLine {
+  /** The bot's own words. It comes first, so that nobody's text begins a line, where it could start a block. */
+  readonly label: string;
+  readonly text: string;
+  readonly sources: Sources;
+}
+
+export interface Section {
+  readonly title: string;
+  readonly lines: readonly ReportLine[];
+}
+
+/** CommonMark's inline markup, and GitHub's tables, strikethrough and formulas. An underscore inside a word is none. */
+const escaped = (text: string): string =>
+  oneLine(text, 3_000)
+    // Without the space, the escaped mark would look like an assigned secret and be redacted again.
+    .replaceAll(/(?<==["']?)(?=\[redacted)/g, " ")
+    .replaceAll(/[\\`*[\]<>&|~#$]|(?<![a-z\d])_|_(?![a-z\d])/gi, "\\$&");
+
+function link(text: string, url: string | null): string {
+  const href = URL.parse(url ?? "")?.href ?? "";
+  if (!/^https?:/.test(href)) return escaped(text);
+  return `[${escaped(text)}](${href.replaceAll(/[()\\`]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`)})`;
+}
+
+function cited(source: Source): string {
+  if ("metric" in source) return `metric ${escaped(source.metric)}`;
+  if ("request" in source) return link(`request ${source.request}`, source.url);
+  if ("link" in source) return link(source.link, source.url);
+  const { record, to = record } = source;
+  return to === record ? `record ${record}` : `records ${record} to ${to}`;
+}
+
+function lineText({ label, text, sources }: ReportLine): string {
+  return `- **${escaped(label)}:** ${escaped(text)} (${[...new Set(sources.map(cited))].join(", ")})`;
+}
+
+export function markdownOf(title: string, sections: readonly Section[]): string {
+  const blocks = sections
+    .filter(({ lines }) => lines.length > 0)
+    .map(({ title: heading, lines }) => `## ${heading}\n\n${lines.map(lineText).join("\n")}`);
+  return `# ${escaped(title)}\n\n${blocks.join("\n\n")}\n`;
+}
+
+/** An edited text as it is stored, whichever editor saved it. */
+export const tidied = (text: string): string => `${text.replaceAll(/\r\n?/g, "\n").trim()}\n`;

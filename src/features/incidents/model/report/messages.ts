@@ -1,0 +1,37 @@
+// A version of a report as a message with its files.
+import type { ReportVersion } from "../../../../core/records/incident-report.ts";
+import type { Message } from "../../../../core/messages/message.ts";
+import { bold, code, message, time } from "../../../../core/messages/message.ts";
+import type { ShownReport } from "../reports-port.ts";
+import { headline } from "../words.ts";
+import { plotName, plotText } from "./plots.ts";
+
+export function originText({ source, by }: Pick<ReportVersion, "source" | "by">): string {
+  if (source === "canvas") return "edited in the canvas";
+  if (source === "file") return `saved by ${by?.name}`;
+  return `drafted by the bot${by === null ? "" : ` for ${by.name}`}`;
+}
+
+export function reportMessage({ incident, report, warning }: ShownReport, name = "Report"): Message {
+  const { id } = incident;
+  const { version, markdown, plots } = report;
+  const title = `${name} of ${id}: ${headline(incident)}`;
+  return message(
+    title,
+    [
+      { kind: "text", icon: incident.isPrivate ? "lock" : "info", text: [bold(title)] },
+      { kind: "text", text: [`Version ${version}, ${originText(report)} · `, time(report.at)] },
+      ...(warning === "" ? [] : [{ kind: "text", icon: "warn", text: [warning] } as const]),
+      { kind: "small", text: ["To hand in an edited file: ", code(`/ops incident report save ${id}`)] },
+    ],
+    [
+      { name: `${id}-report-v${version}.md`, title: `Report of ${id}, version ${version}`, text: markdown },
+      ...plots.map(({ picture }, index) => ({
+        name: plotName(id, index),
+        title: picture.title,
+        text: plotText(picture, picture.zone),
+        picture,
+      })),
+    ],
+  );
+}

@@ -1,0 +1,72 @@
+// The first sections of a report: the summary, and the impact with its durations.
+import type { TimelineEntry } from "../../../../core/records/incident.ts";
+import { incidentRoles, serviceText } from "../../../../core/records/incident.ts";
+import { lengthText, zonedText } from "../words.ts";
+import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
+import type { ReportLine } from "./markdown.ts";
+
+export function summaryLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, merged } = facts;
+  const { service, severity, severityBy, roles, state } = incident;
+  const line = lineMaker(facts);
+  const [declared] = entriesOf(facts, "declared");
+  const ended = entriesOf(facts, "state").at(-1);
+  const named = entriesOf(facts, "setting").findLast(({ text }) => text.includes(" set the service to "));
+  const setBy =
+    severityBy.kind === "proposed"
+      ? "a proposal that nobody confirmed"
+      : `set by ${severityBy.kind === "person" ? severityBy.person.name : `alert ${severityBy.name}`}`;
+  const rated = severityBy.kind === "proposed" ? undefined : (entriesOf(facts, "severity").at(-1) ?? declared);
+  const held = incidentRoles.flatMap((role) => (roles[role] === undefined ? [] : [`${role} ${roles[role].name}`]));
+  const [given, ...later] = entriesOf(facts, "role");
+  return [
+    ...line("Drill", incident.isDrill ? "This was an exercise. It does not count in the figures." : null, declared),
+    ...line("Private", incident.isPrivate ? "Share this report only with the incident's members." : null),
+    ...line("What happened", declared?.text, declared),
+    ...line("Service", service && serviceText(service), named ?? declared),
+    ...line("Severity", `${severity}, ${setBy}`, rated),
+    ...line("Outcome", state === "resolved" ? ended?.text : `It is ${state}, and not resolved yet.`, ended),
+    ...line("Roles", held.join(", ") || "Nobody took a role.", later.length === 0 ? given : undefined),
+    ...merged.flatMap((one) => line(`Includes ${one.id}`, one.title, entriesOf(facts, "declared", one)[0])),
+    ...line("Last update", incident.update?.text, entriesOf(facts, "update").at(-1)),
+  ];
+}
+
+export function impactLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, merged, zone } = facts;
+  const { startedAt, declaredAt, acknowledgedAt, mitigatedAt, endedAt, openedAt, alerts } = incident;
+  const line = lineMaker(facts);
+  const states = entriesOf(facts, "state");
+  const milestone = (label: string, at: number | null, among: readonly TimelineEntry[]) =>
+    at === null
+      ? []
+      : line(label, `${zonedText(at, zone)}, ${lengthText(at - declaredAt)} after it was declared`, nearest(among, at));
+  const isEstimated = startedAt < declaredAt;
+  const began = `${zonedText(startedAt, zone)}, ${lengthText(declaredAt - startedAt)} before it was declared, by the earliest evidence`;
+  const pause = openedAt > declaredAt ? ", including the time before it was reopened" : "";
+  return [
+    ...[incident, ...merged].flatMap((one) =>
+      line(one === incident ? "Symptoms" : `Symptoms in ${one.id}`, one.impact, diagnosisOf(facts, one)),
+    ),
+    ...line("Alerts", alerts.all === 0 ? null : `${alerts.all} fired, ${alerts.firing} still firing`),
+    ...line(
+      isEstimated ? "Duration (guess)" : "Duration",
+      endedAt === null ? null : `${lengthText(endedAt - startedAt)} from start to resolution${pause}`,
+    ),
+    ...line("Started (guess)", isEstimated ? began : null),
+    ...line("Declared", zonedText(declaredAt, zone), entriesOf(facts, "declared")[0]),
+    ...milestone(
+      "Acknowledged",
+      acknowledgedAt,
+      facts.entries.filter(({ kind }) => kind === "role"),
+    ),
+    ...milestone("Reopened", openedAt > declaredAt ? openedAt : null, states),
+    ...milestone("Mitigated", mitigatedAt, states),
+    ...milestone("Resolved", endedAt, states),
+  ];
+}
+
+/** An entry is stamped a moment after the step that it tells of. */
+function nearest(entries: readonly TimelineEntry[], at: number): TimelineEntry | undefined {
+  return entries.find((entry) => entry.at >= at && entry.at < at + 60_000);
+}

@@ -1,0 +1,28 @@
+// The plots of a report: their names, what they show in words, and the one over the whole incident.
+import type { Incident } from "../../../../core/records/incident.ts";
+import type { Picture } from "../../../../core/messages/picture.ts";
+import { valueText } from "../../../../core/text/value-text.ts";
+import { zonedText } from "../words.ts";
+
+/** Before and after the incident, to show what is normal. */
+export const marginMs = 15 * 60_000;
+
+export const plotName = (id: string, index: number): string => `${id}-plot-${index + 1}.png`;
+
+export function plotText({ title, series, unit, fromMs, untilMs }: Picture, zone: string): string {
+  const points = series.flatMap((one) => one.points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])));
+  const [peak] = points.sort((a, b) => b.value - a.value);
+  const highest =
+    peak === undefined ? "No values." : `Peak: ${valueText(peak.value, unit)} at ${zonedText(peak.at, zone)}.`;
+  return `${title}, from ${zonedText(fromMs, zone)} to ${zonedText(untilMs, zone)}. ${highest}`;
+}
+
+/** Metrics are read until now, which may be long after the end. */
+export function overIncident(picture: Picture, { declaredAt, mitigatedAt, endedAt }: Incident, zone: string): Picture {
+  const untilMs = Math.min(picture.untilMs, (endedAt ?? picture.untilMs) + marginMs);
+  const moments = Object.entries({ declared: declaredAt, mitigated: mitigatedAt, resolved: endedAt }).flatMap(
+    ([says, atMs]) => (atMs === null ? [] : [{ atMs, says }]),
+  );
+  const series = picture.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
+  return { ...picture, untilMs, zone, moments, series };
+}

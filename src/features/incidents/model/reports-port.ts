@@ -1,0 +1,24 @@
+// Reports and figures of incidents, as verbs work with them.
+import type { Asking } from "../../../core/verbs/action.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import type { Report, ReportVersion } from "../../../core/records/incident-report.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+
+export interface ShownReport {
+  readonly incident: Incident;
+  readonly report: Report;
+  /** A sentence about edits that this version may lack, or "". */
+  readonly warning: string;
+}
+
+/** `id` is what the person typed. All refuse a private incident to those outside it, and first save edits of the canvas. */
+export interface IncidentReports {
+  /** Without a version: the newest, drafted again if nobody has edited it and the record has changed. */
+  get(id: string | undefined, version: number | undefined, asking: Asking): Promise<ShownReport | Refusal>;
+  versions(id: string | undefined, asking: Asking): Promise<readonly ReportVersion[] | Refusal>;
+  /** Also where people have edited it. Their versions stay. */
+  draft(id: string | undefined, asking: Asking): Promise<ShownReport | Refusal>;
+  save(id: string | undefined, markdown: string, asking: Asking): Promise<ShownReport | Refusal>;
+  /** The ongoing ones, and the newest that were declared since then. Private ones are among them: show only their ids. */
+  list(since: number, limit: number): Promise<Readonly<Record<"ongoing" | "declared", readonly Incident[]>>>;
+}

@@ -1,0 +1,32 @@
+// One step in an incident's life: what it is afterwards, and what its timeline and its channel are told.
+import type { Incident, IncidentsConfig, TimelineEntry, TimelineKind } from "../../../core/records/incident.ts";
+import type { Message } from "../../../core/messages/message.ts";
+import type { PersonRef } from "../../../core/person.ts";
+
+export interface Happening
+  extends Partial<Pick<TimelineEntry, "key" | "at" | "by" | "message" | "request" | "pictures">> {
+  readonly kind: TimelineKind;
+  readonly text: string;
+}
+
+export interface IncidentStep {
+  readonly incident: Incident;
+  readonly happened?: readonly Happening[];
+  /** Posted in its channel. */
+  readonly says?: readonly Message[];
+}
+
+export interface Occasion {
+  readonly by: PersonRef;
+  readonly now: number;
+  readonly config: IncidentsConfig;
+}
+
+export function withPeople(incident: Incident, userIds: readonly string[]): Incident {
+  return { ...incident, people: [...new Set([...incident.people, ...userIds])] };
+}
+
+/** Where its messages go; null while Slack has not created the channel, and once that is archived. */
+export function channelOf({ room }: Incident): string | null {
+  return room.isArchived ? null : (room.channelId ?? room.fallback);
+}

@@ -1,0 +1,159 @@
+// An incident at a glance: the pinned summary, the announcement, the catch-up, and the draft of an update.
+
+import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident.ts";
+import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
+import { bold, message, time } from "../../../core/messages/message.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { drillParts } from "./drill-words.ts";
+import { updateDue } from "./due.ts";
+import {
+  buttonRow,
+  commandButton,
+  entryText,
+  headline,
+  incidentIcon,
+  joinButton,
+  leadButton,
+  leadName,
+  lengthText,
+  notice,
+  roomSpan,
+  updateButton,
+  zonedText,
+} from "./words.ts";
+
+const line = (label: string, text: Text | string | null): readonly Part[] =>
+  text === null
+    ? []
+    : [{ kind: "text", text: [bold(`${label}:`), " ", ...(typeof text === "string" ? [text] : text)] }];
+
+/** It holds no "6 min ago", which would be wrong a minute later. */
+export function summaryMessage(incident: Incident, config: IncidentsConfig): Message {
+  const { id, roles, startedAt, endedAt, alerts } = incident;
+  const others = (["communications", "scribe"] as const).flatMap((role) =>
+    roles[role] === undefined ? [] : [` · ${role}: ${roles[role].name}`],
+  );
+  return message(`${id}: ${headline(incident)}`, [
+    {
+      kind: "text",
+      icon: incidentIcon(incident),
+      text: [
+        bold(headline(incident)),
+        " since ",
+        time(startedAt),
+        endedAt === null ? "" : `, for ${lengthText(endedAt - startedAt)}`,
+      ],
+    },
+    ...drillParts(incident),
+    ...line("Lead", [roles.lead?.name ?? (isOngoing(incident) ? "nobody yet. Who leads?" : "nobody"), ...others]),
+    ...findings(incident),
+    ...line(
+      "Alerts",
+      alerts.all === 0
+        ? null
+        : incident.truncatedGroups?.length
+          ? `${alerts.firing} of the ${alerts.all} delivered firing; Alertmanager left more out`
+          : `${alerts.firing} of ${alerts.all} firing`,
+    ),
+    ...line("Next update", isOngoing(incident) ? ["due ", time(updateDue(incident, config))] : null),
+    ...buttonRow(buttonsOf(incident)),
+    { kind: "small", text: footer(incident) },
+  ]);
+}
+
+function findings({ impact, cause, latest }: Incident): readonly Part[] {
+  const review: Text = latest?.reviewAt ? [" ", { kind: "link", url: latest.reviewAt, text: "Review" }] : [];
+  return [
+    ...line("Impact", impact),
+    ...line("Likely cause", cause),
+    ...line("Now", latest === null ? null : [latest.says, ...review]),
+  ];
+}
+
+function buttonsOf(incident: Incident): readonly Button[] {
+  const { id, state, roles } = incident;
+  const timeline = commandButton("Timeline", `incident timeline ${id}`);
+  if (state === "resolved") return [commandButton("Report", `incident report ${id}`), timeline];
+  if (!isOngoing(incident)) return [timeline];
+  const severity = commandButton("Change severity", `incident severity ${id}`);
+  if (roles.lead === undefined) return [leadButton(incident), severity, updateButton(incident)];
+  const next =
+    state === "open"
+      ? commandButton("Mark as mitigated", `incident mitigate ${id}`)
+      : commandButton("Resolve", `incident resolve ${id}`);
+  return [updateButton(incident), severity, next, timeline];
+}
+
+function footer({
+  id,
+  service,
+  severityBy: by,
+  isPrivate,
+  linked,
+  merged,
+  mergedInto,
+  formerChannels,
+}: Incident): Text {
+  const facts = [
+    `${id}${isPrivate ? ", private" : ""}`,
+    service === null ? "" : serviceText(service).replace(/[:/]$/, ""),
+    by.kind === "proposed"
+      ? "The severity is a proposal"
+      : `${by.kind === "person" ? by.person.name : `Alert ${by.name}`} set the severity`,
+    linked.length === 0 ? "" : `Linked: ${linked.join(", ")}`,
+    merged.length === 0 ? "" : `Includes ${merged.join(", ")}`,
+    mergedInto === null ? "" : `Merged into ${mergedInto}`,
+  ];
+  return [
+    facts.filter((fact) => fact !== "").join(" · "),
+    ...formerChannels.flatMap((channelId): Text => [" · Earlier in ", { kind: "channel", channelId }]),
+  ];
+}
+
+/** For anybody. */
+export function announcement(incident: Incident): Message {
+  if (incident.isPrivate) return notice("lock", [`${incident.id} is private.`]);
+  const text = [bold(headline(incident)), " · ", roomSpan(incident), ` · Lead: ${leadName(incident)}`];
+  const said = notice(
+    incidentIcon(incident),
+    text,
+    isOngoing(incident) && incident.room.fallback === null ? [joinButton(incident)] : [],
+  );
+  return { ...said, summary: `Incident ${incident.id}: ${headline(incident)}` };
+}
+
+/** For whoever takes over or comes late. */
+export function openWork(incident: Incident): readonly Part[] {
+  const open = (incident.checklist?.items ?? [])
+    .filter(({ tickedBy }) => tickedBy === undefined)
+    .map(({ title }) => title);
+  return [
+    ...findings(incident),
+    ...line("Last update", incident.update?.text ?? null),
+    ...line("Still to check", open.length === 0 ? null : open.join(" · ")),
+  ];
+}
+
+export function catchUp(incident: Incident, recent: readonly TimelineEntry[], now: number): Message {
+  const first = `You come in after ${lengthText(now - incident.openedAt)}: ${headline(incident)}`;
+  return message(first, [
+    { kind: "text", icon: "info", text: [bold(first)] },
+    ...line("Lead", incident.roles.lead?.name ?? "nobody yet"),
+    ...openWork(incident),
+    ...recent.map((entry): Part => ({ kind: "small", text: [time(entry.at), ` ${oneLine(entryText(entry), 300)}`] })),
+    ...buttonRow([commandButton("Timeline", `incident timeline ${incident.id}`)]),
+  ]);
+}
+
+/** Stakeholders get no guess about the cause unless a person adds it. */
+export function updateDraft(
+  { state, impact, latest, startedAt, endedAt }: Incident,
+  { timeZone }: IncidentsConfig,
+): string {
+  if (endedAt !== null)
+    return `This is resolved. It lasted ${lengthText(endedAt - startedAt)}, from ${zonedText(startedAt, timeZone)}.`;
+  const doing = latest === null ? "" : ` ${latest.says}`;
+  if (state === "mitigated") return `This is mitigated, and we are watching it.${doing}`;
+  return `We are working on it. It began at ${zonedText(startedAt, timeZone)}.${impact === null ? "" : ` Impact: ${impact}.`}${doing}`;
+}

@@ -1,0 +1,84 @@
+// The work that follows from a change of an incident. Each task is a job of its own, so that none waits for another.
+
+import { noRequest } from "../../../core/ids.ts";
+import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident.ts";
+import type { Job } from "../../../core/ports/stored-jobs.ts";
+import { escalationDue, reminderDue } from "./due.ts";
+import type { Occasion } from "./step.ts";
+import { channelOf } from "./step.ts";
+import { topicOf } from "./words.ts";
+
+export type IncidentTask =
+  | "room"
+  | "topic"
+  | "invite"
+  | "pin"
+  | "diagnose"
+  | "alert"
+  | "escalate"
+  | "roles"
+  | "remind"
+  | "report"
+  | "canvas"
+  | "archive"
+  | "archive-public";
+
+/** A task is due whenever its `reason` changes. null: there is nothing to do. */
+type Need = { readonly reason: string; readonly at?: number } | null;
+
+function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<IncidentTask, Need>> {
+  const { room, endedAt, people } = incident;
+  const when = (isSo: boolean, reason = ""): Need => (isSo ? { reason: `${room.name} ${reason}` } : null);
+  const at = (due: number | null, reason = ""): Need => (due === null ? null : { reason: `${due} ${reason}`, at: due });
+  const hasChannel = room.channelId !== null && !room.isArchived;
+  const canPost = channelOf(incident) !== null && isOngoing(incident);
+  const uninvited = people.filter((userId) => !room.invited.includes(userId));
+  return {
+    room: when(room.channelId === null && room.fallback === null),
+    topic: when(hasChannel && room.topic !== topicOf(incident), topicOf(incident)),
+    invite: when(hasChannel && uninvited.length > 0, uninvited.join()),
+    pin: when(hasChannel),
+    diagnose: when(canPost, evidenceKey(incident)),
+    alert: when(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
+    escalate: at(escalationDue(incident, config), String(incident.escalation.steps)),
+    // Whenever the people with a role are needed: at news, at an alert, and at a reminder.
+    roles: when(
+      isOngoing(incident) && Object.keys(incident.roles).length > 0,
+      `${incident.changedAt} ${incident.alerts.all} ${incident.remindedAt}`,
+    ),
+    remind: at(reminderDue(incident, config)),
+    report: when(incident.state === "resolved" && channelOf(incident) !== null, String(endedAt)),
+    canvas: when(hasChannel && incident.report?.newest !== undefined, String(incident.report?.newest?.version)),
+    archive: at(hasChannel && endedAt !== null ? endedAt + config.archiveAfterMs : null),
+    "archive-public": at(hasLeftPublic(incident) && endedAt !== null ? endedAt + config.archiveAfterMs : null),
+  };
+}
+
+const hasLeftPublic = ({ isPrivate, announcedIn, formerChannels }: Incident): boolean =>
+  isPrivate && announcedIn !== null && formerChannels.length > 0;
+
+/** Evidence is posted once for each channel, opening and service. */
+export function evidenceKey({ room, openedAt, service }: Incident): string {
+  return `${room.name}:${openedAt}:${service === null ? "" : serviceText(service)}`;
+}
+
+/** The revision is in the id, because a job that is put while one of the same id runs would be lost. */
+export function jobsAfter(
+  before: Incident | null,
+  after: Incident,
+  { config, now }: Omit<Occasion, "by">,
+): readonly Job[] {
+  const earlier = before === null ? null : needsOf(before, config);
+  return Object.entries(needsOf(after, config)).flatMap(([task, need]): Job[] => {
+    if (need === null || need.reason === earlier?.[task as IncidentTask]?.reason) return [];
+    return [
+      {
+        id: `incident:${after.id}:${task}:${after.revision}`,
+        kind: "incident",
+        request: noRequest,
+        dueAt: need.at ?? now,
+      },
+    ];
+  });
+}

@@ -1,0 +1,106 @@
+// People's own words in the timeline: notes and marked messages, which follow their edits and deletions.
+
+import type { Asking } from "../../core/verbs/action.ts";
+import { credentialRefusal } from "../../core/secrets/credentials.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { noteMost } from "../../core/records/incident.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { refOf } from "../../core/person.ts";
+import type { ChatEvent, ChatMessage } from "../../core/ports/rooms.ts";
+import { TryLater } from "../../core/ports/rooms.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Happening } from "./model/step.ts";
+import { notice } from "./model/words.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { changeIncident, recordHappening } from "./record/store-step.ts";
+
+const keyOf = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
+
+/** Of `!note the cache is cold`, and of a mention, the words after the verb. */
+const wordsIn = (text: string): string => oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), noteMost);
+
+export async function addNote(
+  deps: Deps,
+  { id }: Incident,
+  what: { readonly text: string } | { readonly ts: string },
+  asking: Pick<Asking, "person" | "channelId" | "message">,
+): Promise<Incident | Refusal> {
+  const happening = "ts" in what ? await marked(deps, what.ts, asking) : noteOf(what.text, asking.message);
+  if (isRefusal(happening)) return happening;
+  return changeIncident(deps, { id, actor: asking.person }, async (incident, tx) => {
+    const known = happening.key === undefined ? [] : await tx.incidents.entries(happening.key);
+    if (known.some((entry) => entry.incident === id)) return null;
+    // Nobody else has seen what was typed as a slash command.
+    const says =
+      happening.message === undefined ? [notice("info", [`Note by ${asking.person.name}: ${happening.text}`])] : [];
+    return { incident, happened: [happening], says };
+  });
+}
+
+function noteOf(text: string, source: ChatMessage | undefined): Happening {
+  if (source === undefined) return { kind: "note", text };
+  return { kind: "note", text, key: keyOf(source), message: { channelId: source.channelId, ts: source.ts } };
+}
+
+/** Only a message of the channel that the person is in: the bot can read channels that they can't. */
+async function marked(
+  deps: Deps,
+  ts: string,
+  { channelId, message: given, person }: Pick<Asking, "person" | "channelId" | "message">,
+): Promise<Happening | Refusal> {
+  const found = given?.ts === ts ? given : await fetched(deps, { channelId, ts, userId: person.account.userId });
+  if (isRefusal(found)) return found;
+  if (found === null)
+    return refuse(
+      "bad-argument",
+      `You can't read a message ${ts} in this channel.`,
+      "Use the shortcut “Add to incident timeline” on the message.",
+    );
+  const leak = credentialRefusal("message", found.credentials ?? []);
+  if (leak !== null) return leak;
+  const author = found.userId === null ? null : await deps.people.person(found.userId);
+  return {
+    ...noteOf(wordsIn(found.text) || "(a file or a picture)", found),
+    at: Math.floor(Number(ts) * 1_000),
+    by: author === null || isRefusal(author) ? null : refOf(author),
+  };
+}
+
+async function fetched(
+  { rooms }: Deps,
+  { channelId, ts, userId }: { readonly channelId: string; readonly ts: string; readonly userId: string },
+): Promise<ChatMessage | Refusal | null> {
+  try {
+    const [members, found] = await Promise.all([rooms.members(channelId), rooms.message(channelId, ts)]);
+    if (isRefusal(members)) return members;
+    return members.includes(userId) ? found : null;
+  } catch (error) {
+    if (error instanceof TryLater)
+      return refuse("busy", "Slack did not hand over the message.", "Mark it again in a moment.");
+    throw error;
+  }
+}
+
+export async function followMessage(
+  deps: Deps,
+  event: Extract<ChatEvent, { kind: "edited" | "deleted" }>,
+): Promise<void> {
+  if ((await deps.store.incidents.entries(keyOf(event))).length === 0) return;
+  const text = event.kind === "edited" ? wordsIn(event.text) : "";
+  await deps.store.transact(async (tx) => {
+    for (const entry of await tx.incidents.entries(keyOf(event))) {
+      const incident = await tx.incidents.get(entry.incident);
+      const isStale = event.kind === "edited" && (event.at < (entry.editedAt ?? 0) || text === entry.text);
+      if (incident === null || entry.isDeleted === true || isStale) continue;
+      const says = `The message of record ${entry.seq} was ${event.kind}${text === "" ? "." : `: ${text}`}`;
+      await recordHappening(deps, tx, { kind: "note", text: says }, { incident, actor: null });
+      await tx.incidents.putEntry({
+        ...entry,
+        text,
+        editedAt: event.at,
+        ...(event.kind === "deleted" ? { isDeleted: true } : {}),
+      });
+    }
+  });
+}

@@ -1,0 +1,73 @@
+// What the verbs about incidents are handed.
+
+import type { Asking } from "../../core/verbs/action.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import type { Incidents } from "../../core/ports/incidents.ts";
+import { TryLater } from "../../core/ports/rooms.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { actOn } from "./model/life.ts";
+import { mergeSteps } from "./model/merge.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { findIncident, findToChange } from "./record/find.ts";
+import { changeIncident, storeStep } from "./record/store-step.ts";
+import { leaveClosedRoom } from "./closed-room.ts";
+import { declareIncident, occasionOf } from "./declare.ts";
+import { makePrivate } from "./make-private.ts";
+import { addNote } from "./notes.ts";
+import { namedService } from "./service.ts";
+import { sendUpdate } from "./updates.ts";
+
+export function incidentsPort(deps: Deps): Incidents {
+  /** Does the work on the incident that the person may change from here. */
+  const on = async <T>(id: string | undefined, asking: Asking, work: (incident: Incident) => Promise<T>) => {
+    const found = await findToChange(deps, id, asking);
+    return isRefusal(found) ? found : work(found);
+  };
+  return {
+    config: () => deps.inForce().incidents,
+    find: (id, asking) => findIncident(deps, id, asking),
+    declare: (declaration, asking) => declareIncident(deps, declaration, asking),
+    serviceOf: (target, asking) => namedService(deps, target, asking),
+    async act(id, act, asking) {
+      const found = await (act.kind === "join" ? findIncident : findToChange)(deps, id, asking);
+      if (isRefusal(found)) return found;
+      if (act.kind === "reopen") await leaveClosedRoom(deps, found).catch(ignoreOutage);
+      return changeIncident(deps, { id: found.id, actor: asking.person }, (incident) =>
+        actOn(incident, act, occasionOf(deps, asking.person)),
+      );
+    },
+    makePrivate: (id, asking) => on(id, asking, (incident) => makePrivate(deps, incident, asking.person)),
+    merge: (id, into, asking) => merge(deps, { id, into }, asking),
+    note: (id, what, asking) => on(id, asking, (incident) => addNote(deps, incident, what, asking)),
+    sendUpdate: (id, text, asking) => on(id, asking, (incident) => sendUpdate(deps, incident, text, asking.person)),
+    timeline: ({ id, merged }, limit) => deps.store.incidents.timeline([id, ...merged], { limit }),
+  };
+}
+
+/** Reopening does not wait for Slack. The first message that an archived channel refuses moves the incident too. */
+function ignoreOutage(error: unknown): void {
+  if (!(error instanceof TryLater)) throw error;
+}
+
+async function merge(
+  deps: Deps,
+  typed: { readonly id: string | undefined; readonly into: string },
+  asking: Asking,
+): Promise<Incident | Refusal> {
+  const [one, other] = await Promise.all([
+    findIncident(deps, typed.id, asking),
+    findIncident(deps, typed.into, asking),
+  ]);
+  if (isRefusal(one)) return one;
+  if (isRefusal(other)) return other;
+  const actor = asking.person;
+  return changeIncident(deps, { id: other.id, actor }, async (into, tx) => {
+    const from = (await tx.incidents.get(one.id)) ?? one;
+    const steps = mergeSteps(from, into, occasionOf(deps, actor));
+    if (isRefusal(steps)) return steps;
+    await storeStep(deps, tx, steps[0], { actor, before: from });
+    await tx.incidents.moveAlerts(from.id, into.id);
+    return steps[1];
+  });
+}

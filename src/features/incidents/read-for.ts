@@ -1,0 +1,67 @@
+// Reads that the bot types for an incident: with the rights of whoever named its service, never with its own.
+
+import { accountPerson, accountPrefix } from "../../core/account.ts";
+import type { Asking } from "../../core/verbs/action.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import type { Message } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import { StoreUnavailable } from "../../core/ports/store.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { channelOf } from "./model/step.ts";
+import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { settle } from "../../dispatch/handle.ts";
+import { invoke } from "../../dispatch/parse/invoke.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import { readAs } from "../../dispatch/read.ts";
+
+export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promise<Person | Refusal> {
+  if (!userId.startsWith(accountPrefix)) return deps.people.person(userId);
+  const { accounts, incidents } = deps.inForce();
+  const account = accounts.find(({ name }) => `${accountPrefix}${name}` === userId);
+  if (account !== undefined) return accountPerson(account, incidents.timeZone);
+  return refuse(
+    "not-a-member",
+    `The configuration no longer has the ${userId}.`,
+    "Ask with your own rights: `/ops diagnose`",
+  );
+}
+
+/** A fault becomes a refusal: people wait for this answer, and its job would fail again without a word. */
+export async function readFor(handling: Handling, incident: Incident, command: string): Promise<Message | Refusal> {
+  try {
+    return await read(handling, incident, command);
+  } catch (error) {
+    if (error instanceof StoreUnavailable) throw error;
+    handling.deps.log.error("evidence was not read", {
+      incident: incident.id,
+      error: error instanceof Error ? error : undefined,
+    });
+    return refuse("internal", "The bot had an internal error.", `Ask its admin to search the log for ${incident.id}.`);
+  }
+}
+
+async function read(handling: Handling, incident: Incident, command: string): Promise<Message | Refusal> {
+  const { deps } = handling;
+  const person = await readerOf(deps, incident);
+  if (isRefusal(person)) return person;
+  const parsed = parse(escapedText(command), deps.verbs);
+  if (isRefusal(parsed)) return parsed;
+  const never = whyNeverLet(deps, parsed.action, person);
+  if (never !== null) return never;
+  const ports = handling.portsFor(person, parsed.action);
+  const asking: Asking = {
+    person,
+    requestedAt: deps.clock.now(),
+    channelId: channelOf(incident) ?? "",
+    isShared: true,
+  };
+  const settled = settle(parsed, asking);
+  const context = { objects: [], cluster: incident.service?.cluster ?? null, namespace: null };
+  const invoked = isRefusal(settled) ? settled : await invoke(ports.clusters, settled, context);
+  if (isRefusal(invoked)) return invoked;
+  return readAs(handling, { person, ports, invoked, asking });
+}

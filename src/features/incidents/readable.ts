@@ -1,0 +1,63 @@
+// Incidents as a person may read them: without what the bot read in a place where a rule denies them that.
+import { placesOf } from "../../kubernetes/live/places.ts";
+import type { Incident, TimelineKind } from "../../core/records/incident.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import type { Person } from "../../core/person.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { deniedRead } from "../../dispatch/decide/readable-clusters.ts";
+
+type IncidentPorts = Pick<Ports, "incidents" | "incidentReports">;
+
+/** Entries that repeat what a read answered. */
+const ofReads: readonly TimelineKind[] = ["evidence", "query"];
+const leftOut = "Left out: the policy denies you reads there.";
+
+export function readableIncidents(
+  deps: Pick<Deps, "policy" | "clock" | "clusters">,
+  { incidents, incidentReports }: IncidentPorts,
+  person: Person,
+): IncidentPorts {
+  const isDenied = ({ service }: Incident): boolean => {
+    const places = placesOf(deps.clusters, scopeOf(service));
+    const reads = ["diagnose", "logs"].map((verb) => ({ verb, args: {}, places }));
+    return deniedRead(deps, person, reads) !== null;
+  };
+  const checkReport = (incident: Incident | Refusal): Refusal | null =>
+    isRefusal(incident) || !isDenied(incident)
+      ? null
+      : refuse(
+          "denied-by-policy",
+          `The report of ${incident.id} quotes reads that the policy denies you.`,
+          `See the rest: \`/ops incident timeline ${incident.id}\``,
+        );
+  return {
+    incidents: {
+      ...incidents,
+      async find(id, asking) {
+        const incident = await incidents.find(id, asking);
+        if (isRefusal(incident) || !isDenied(incident)) return incident;
+        return { ...incident, impact: null, cause: incident.cause === null ? null : leftOut };
+      },
+      async timeline(incident, limit) {
+        const entries = await incidents.timeline(incident, limit);
+        if (!isDenied(incident)) return entries;
+        return entries.map((one) => (ofReads.includes(one.kind) ? { ...one, text: leftOut, pictures: [] } : one));
+      },
+    },
+    incidentReports: {
+      ...incidentReports,
+      get: async (id, version, asking) =>
+        checkReport(await incidents.find(id, asking)) ?? incidentReports.get(id, version, asking),
+      draft: async (id, asking) => checkReport(await incidents.find(id, asking)) ?? incidentReports.draft(id, asking),
+    },
+  };
+}
+
+/** The bot may diagnose all of the namespace. */
+function scopeOf(service: Incident["service"]): Target {
+  if (service === null) return { kind: "everything" };
+  const { cluster, namespace } = service;
+  return namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
+}

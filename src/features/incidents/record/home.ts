@@ -1,0 +1,21 @@
+// Incidents in App Home: the button that declares one, and those that are open.
+
+import type { Part } from "../../../core/messages/message.ts";
+import { announcement } from "../model/summary.ts";
+import { buttonRow, commandButton } from "../model/words.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { ongoingIncidents } from "./find.ts";
+
+const shownMost = 4;
+
+/** `mayRead`: a rule lets the person see incidents. */
+export async function incidentHomeParts(deps: Deps, mayRead: boolean): Promise<readonly Part[]> {
+  const open = mayRead ? await ongoingIncidents(deps.store) : [];
+  return [
+    ...open.slice(0, shownMost).flatMap((incident) => announcement(incident).parts.slice(0, 1)),
+    ...(open.length > shownMost
+      ? [{ kind: "small", text: [`${open.length - shownMost} more incidents are open.`] } as const]
+      : []),
+    ...buttonRow([commandButton("Declare an incident", "incident")]),
+  ];
+}

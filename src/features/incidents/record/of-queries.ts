@@ -1,0 +1,77 @@
+// Queries in an incident's channel: all see the answer, the timeline notes them, and they tick the checklist.
+import type { Asking } from "../../../core/verbs/action.ts";
+import { escapedText, sentence } from "../../../core/verbs/command-text.ts";
+import type { ChecklistItem } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident.ts";
+import type { Message } from "../../../core/messages/message.ts";
+import { message } from "../../../core/messages/message.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { refOf } from "../../../core/person.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { ticked } from "../model/checklist.ts";
+import type { Happening } from "../model/step.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { commandText } from "../../../dispatch/parse/command-text.ts";
+import type { Parsed } from "../../../dispatch/parse/parse.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import { changeIncident } from "./store-step.ts";
+
+/** What these answer is about the asker, or repeats the channel. */
+const personal: readonly string[] = [
+  "help",
+  "whoami",
+  "can-i",
+  "approvals",
+  "grants",
+  "followups",
+  "delegations",
+  "reviews",
+  "incident timeline",
+  "incident report",
+  "incident report versions",
+  "incidents",
+];
+
+export const isAnsweredToAll = (verb: string): boolean => !personal.includes(verb);
+
+/** That a log has no such line is news in an incident, and no mistake of the asker. */
+export function asFinding(answer: Message | Refusal, { incident }: Asking): Message | Refusal {
+  if (incident === undefined || !isRefusal(answer) || answer.code !== "no-logs") return answer;
+  return message(answer.message, [
+    { kind: "text", icon: "info", text: [answer.message] },
+    { kind: "small", text: sentence(answer.hint) },
+  ]);
+}
+
+/** Nobody waits for it: a read is answered even while the store is away. */
+export function noteQuery(
+  deps: Deps,
+  { person, incident, message: typedIn }: Asking,
+  parsed: Parsed,
+  answer: Message,
+): void {
+  if (incident === undefined || !isOngoing(incident)) return;
+  const isPersonal = !isAnsweredToAll(parsed.action.name);
+  const textOf = (one: Parsed | Refusal) =>
+    isRefusal(one) ? null : commandText(one.action, one.typed, { place: one });
+  const command = textOf(parsed);
+  const happening: Happening = {
+    kind: "query",
+    text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
+    ...(typedIn === undefined ? {} : { message: { channelId: typedIn.channelId, ts: typedIn.ts } }),
+  };
+  const isIt = (item: ChecklistItem) =>
+    item.command !== undefined && textOf(parse(escapedText(item.command), deps.verbs)) === command;
+  // A personal query is noted only where the checklist asks for it, and never with its answer.
+  if (isPersonal && !incident.checklist?.items.some((item) => item.tickedBy === undefined && isIt(item))) return;
+  changeIncident(deps, { id: incident.id, actor: person }, (now) => ({
+    incident: ticked(now, isIt, refOf(person)),
+    happened: [happening],
+  })).catch((error: unknown) =>
+    deps.log.warn("a query is missing in the timeline", {
+      incident: incident.id,
+      error: error instanceof Error ? error : undefined,
+    }),
+  );
+}

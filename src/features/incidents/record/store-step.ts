@@ -1,0 +1,128 @@
+// Stores a step of an incident with all that follows from it: audit records, timeline, messages and jobs, or none of them.
+import type { AuditRecord } from "../../../core/records/audit.ts";
+import type { Incident, IncidentsConfig, TimelineKind } from "../../../core/records/incident.ts";
+import type { Message } from "../../../core/messages/message.ts";
+import type { OutboxMessage } from "../../../core/records/outbox.ts";
+import type { Person } from "../../../core/person.ts";
+import { refOf } from "../../../core/person.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { checklistMessage } from "../model/checklist.ts";
+import type { Happening, IncidentStep } from "../model/step.ts";
+import { channelOf } from "../model/step.ts";
+import { announcement, summaryMessage } from "../model/summary.ts";
+import { jobsAfter } from "../model/tasks.ts";
+import { append } from "../../../dispatch/append.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { plainEvent } from "../../../dispatch/record.ts";
+import { timedJob } from "../../../dispatch/timed/record.ts";
+import { boundJobs } from "./bound.ts";
+import { noSuchIncident } from "./find.ts";
+
+export interface Stepping {
+  /** null for the bot itself. */
+  readonly actor: Person | null;
+  /** null for a new incident. */
+  readonly before: Incident | null;
+}
+
+/** `decide` answers null where there is nothing to do. Transactions run one at a time, so it sees the incident as it is stored. */
+export async function changeIncident(
+  deps: Deps,
+  { id, actor }: { readonly id: string; readonly actor: Person | null },
+  decide: (incident: Incident, tx: Tx) => IncidentStep | Refusal | null | Promise<IncidentStep | Refusal | null>,
+): Promise<Incident | Refusal> {
+  return deps.store.transact(async (tx) => {
+    const before = await tx.incidents.get(id);
+    if (before === null) return noSuchIncident(id);
+    const step = await decide(before, tx);
+    if (step === null || isRefusal(step)) return step ?? before;
+    return storeStep(deps, tx, step, { actor, before });
+  });
+}
+
+export async function storeStep(
+  deps: Deps,
+  tx: Tx,
+  step: IncidentStep,
+  { actor, before }: Stepping,
+): Promise<Incident> {
+  const incident = { ...step.incident, revision: (before?.revision ?? 0) + 1 };
+  const config = deps.inForce().incidents;
+  await tx.incidents.put(incident);
+  if (incident.drill !== undefined && incident.state !== before?.state)
+    await tx.jobs.put(timedJob(incident.drill.request, deps.clock.now()));
+  for (const happening of step.happened ?? []) {
+    const { seq, at } = await recordHappening(deps, tx, happening, { incident, actor });
+    const by = actor === null ? null : refOf(actor);
+    await tx.incidents.putEntry({
+      incident: incident.id,
+      key: `#${seq}`,
+      seq,
+      at,
+      by,
+      ...happening,
+      text: redact(happening.text),
+    });
+  }
+  const shown = new Set(before === null ? [] : livingMessages(before, config).map((one) => JSON.stringify(one)));
+  for (const one of livingMessages(incident, config)) if (!shown.has(JSON.stringify(one))) await tx.outbox.put(one);
+  const channelId = channelOf(incident);
+  if (channelId !== null)
+    for (const [index, said] of (step.says ?? []).entries())
+      await tx.outbox.put(postTo(channelId, `${incident.id}:${incident.revision}:${index}`, said));
+  for (const job of boundJobs(deps, before, incident)) await tx.jobs.put(job);
+  for (const job of jobsAfter(before, incident, { config, now: deps.clock.now() })) await tx.jobs.put(job);
+  return incident;
+}
+
+/** These would drown the audit channel. The log has them. */
+const quietKinds: readonly TimelineKind[] = ["query", "join", "note", "evidence", "alert", "follow-up"];
+
+export function recordHappening(
+  deps: Deps,
+  tx: Tx,
+  { kind, text }: Happening,
+  of: { readonly incident: Incident; readonly actor: Person | null },
+): Promise<AuditRecord> {
+  const { id, isPrivate, isDrill, room } = of.incident;
+  const isQuiet = quietKinds.includes(kind);
+  const event = plainEvent(
+    isQuiet ? "incident.noted" : kind === "declared" ? "incident.declared" : "incident.changed",
+    {
+      actor: of.actor,
+      ...(room.channelId === null ? {} : { channel: room.channelId }),
+      details: {
+        incident: id,
+        kind,
+        says: redact(text),
+        ...(isPrivate ? { isPrivate } : {}),
+        ...(isDrill ? { isDrill } : {}),
+      },
+    },
+  );
+  return isQuiet ? tx.audit.append(event) : append(tx, event, deps.channels.audit);
+}
+
+export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
+
+/** `channelId` may be a person's id. */
+export function postTo(channelId: string, key: string, said: Message): OutboxMessage {
+  return { key, living: false, to: { channelId, thread: null }, message: said, request: null, lane: "answer" };
+}
+
+export function livingMessages(incident: Incident, config: IncidentsConfig): readonly OutboxMessage[] {
+  const { id, announcedIn, checklist, room } = incident;
+  const channelId = channelOf(incident);
+  const all = [
+    announcedIn === null ? [] : postTo(announcedIn, `announcement:${id}:${incident.openedAt}`, announcement(incident)),
+    channelId === null ? [] : postTo(channelId, summaryKey(incident), summaryMessage(incident, config)),
+    // Its commands take their target from the incident's own channel.
+    channelId === null || room.channelId === null || checklist === null
+      ? []
+      : postTo(channelId, `checklist:${room.name}`, checklistMessage(id, checklist)),
+  ];
+  return all.flat().map((one) => ({ ...one, living: true }));
+}

@@ -1,0 +1,80 @@
+// The report in the channel's canvas. Writing replaces all of it, so the bot first saves what people wrote there.
+import { hash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import type { Incident } from "../../../core/records/incident.ts";
+import { TryLater } from "../../../core/ports/rooms.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { visible } from "../../../core/text/visible.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { changeIncident } from "../record/store-step.ts";
+import { addVersion, newestReport, newestVersion, withReport } from "./versions.ts";
+
+export const canvasOf = ({ report, room }: Incident) =>
+  report?.canvas?.channelId === room.channelId ? report.canvas : undefined;
+
+/** Slack hands Markdown back in its own spelling. */
+const lettersOf = (markdown: string): string => visible(markdown).replaceAll(/[^\p{L}\p{N}]/gu, "");
+
+/** The version that the bot wrote since it last read the canvas, also if it died right after writing. */
+async function writtenVersion(tx: Tx, incident: Incident, text: string): Promise<number | null> {
+  for (let version = newestVersion(incident); version > (canvasOf(incident)?.version ?? 0); version -= 1) {
+    const report = await tx.incidents.report(incident.id, version);
+    if (report !== null && lettersOf(report.markdown) === lettersOf(text)) return version;
+  }
+  return null;
+}
+
+/** Unless it refuses or throws `TryLater`, everything in the canvas is now in a stored version. */
+export async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Refusal> {
+  const { id, room } = incident;
+  const { channelId } = room;
+  if (channelId === null || room.isArchived) return incident;
+  const text = (await deps.rooms.readCanvas(channelId)) ?? "";
+  if (isRefusal(text)) return text;
+  const digest = hash("sha256", text);
+  return changeIncident(deps, { id, actor: null }, async (now, tx) => {
+    const known = canvasOf(now);
+    if (now.room.channelId !== channelId) throw new TryLater("the incident has moved", 0);
+    if (known?.digest === digest) return null;
+    if (!isDeepStrictEqual(known, canvasOf(incident))) throw new TryLater("the canvas was read meanwhile", 0);
+    const seen = (next: Incident, version: number) => ({
+      incident: withReport(next, { canvas: { channelId, version, digest } }),
+    });
+    if (text.trim() === "") return seen(now, 0);
+    if (known === undefined)
+      return refuse(
+        "already-so",
+        "The channel's canvas holds other text, which stays as it is.",
+        `Get the report as a file: \`/ops incident report ${id}\``,
+      );
+    const written = await writtenVersion(tx, now, text);
+    if (written !== null) return seen(now, written);
+    const next = await addVersion(deps, tx, { incident: now, actor: null, source: "canvas", markdown: text });
+    return seen(next, newestVersion(next));
+  });
+}
+
+/** Puts the newest version there. If people have just edited the canvas, theirs is the newest. */
+export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal | null> {
+  const incident = await saveCanvas(deps, before);
+  if (isRefusal(incident)) return incident;
+  const canvas = canvasOf(incident);
+  const report = await newestReport(deps.store, incident);
+  if (canvas === undefined || report === null || canvas.version === report.version || incident.room.isArchived)
+    return null;
+  const done = (await deps.rooms.writeCanvas(canvas.channelId, report.markdown)) ?? (await saveCanvas(deps, incident));
+  return isRefusal(done) ? done : null;
+}
+
+/** For those who go on without the canvas. Answers a warning, or "". */
+export async function trySaveCanvas(deps: Deps, incident: Incident): Promise<string> {
+  if (canvasOf(incident) === undefined) return "";
+  const warning = "The bot could not read the canvas, so edits made there may be missing.";
+  try {
+    return isRefusal(await saveCanvas(deps, incident)) ? warning : "";
+  } catch (error) {
+    if (error instanceof TryLater) return warning;
+    throw error;
+  }
+}

@@ -1,0 +1,100 @@
+// Reads what a report is drafted from: timelines, requests and metrics.
+
+import { stateOf } from "../../../changes/render/request.ts";
+import { askerName } from "../../../core/records/agent.ts";
+import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
+import type { Plot } from "../../../core/records/incident-report.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { isCovered, type Request, standingGlass, standingVotes } from "../../../core/records/request.ts";
+import { plottedOf, queryToPlot } from "../model/alerts.ts";
+import type { Deed, ReportFacts } from "../model/report/facts.ts";
+import { marginMs, overIncident } from "../model/report/plots.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { Handling } from "../../../dispatch/handle.ts";
+import { readFor } from "../read-for.ts";
+
+const limit = 10_000;
+const plotsMost = 4;
+
+export async function reportFacts(deps: Deps, incident: Incident): Promise<ReportFacts> {
+  const { incidents } = deps.store;
+  const ids = [incident.id, ...incident.merged];
+  const newest = await incidents.timeline(ids, { limit });
+  // A flood of alerts or queries must not push the beginning out.
+  const kinds = [
+    "declared",
+    "state",
+    "severity",
+    "role",
+    "evidence",
+    "request",
+    "note",
+    "update",
+    "follow-up",
+  ] as const;
+  const entries = newest.length < limit ? newest : await incidents.timeline(ids, { kinds, limit });
+  const merged = await Promise.all(incident.merged.map((id) => incidents.get(id)));
+  const plots = entries.flatMap(({ pictures = [], seq }) =>
+    pictures.map((picture) => ({ picture, source: { record: seq } })),
+  );
+  return {
+    incident,
+    entries,
+    merged: merged.filter((one) => one !== null),
+    deeds: await deedsOf(deps, entries),
+    plots: plots.slice(0, plotsMost),
+    zone: deps.inForce().incidents.timeZone,
+    linkTo: deps.linkTo,
+  };
+}
+
+async function deedsOf({ store, linkTo }: Deps, entries: readonly TimelineEntry[]): Promise<readonly Deed[]> {
+  const deeds: Deed[] = [];
+  for (const [id, { at, text, incident }] of new Map(entries.map((entry) => [entry.request, entry]))) {
+    if (id === undefined) continue;
+    const request = await store.requests.get(id);
+    const isHidden = ((await store.incidents.ofPrivate([id])).get(id) ?? incident) !== incident;
+    deeds.push({
+      request: id,
+      at,
+      ...(request === null || isHidden
+        ? { url: null, says: text }
+        : { url: linkTo(request.card), says: deedText(request) }),
+    });
+  }
+  return deeds.sort((a, b) => a.at - b.at);
+}
+
+function deedText(request: Request): string {
+  const voted = (choice: string, did: string) => {
+    const names = standingVotes(request).flatMap((vote) => (vote.choice === choice ? [vote.voter.name] : []));
+    return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${did} it.`;
+  };
+  const glass = standingGlass(request);
+  const unvoted = isCovered(request) ? ` It was approved with ${request.under.request}.` : " It needed no approval.";
+  return [
+    `${request.plan.title} ${stateOf(request)}. ${askerName(request.requester)} requested it.`,
+    request.requirement === null ? unvoted : voted("approve", "approved") || " Nobody approved it.",
+    voted("deny", "denied"),
+    glass === null ? "" : ` ${glass.by.name} used break-glass: ${glass.reason}`,
+  ].join("");
+}
+
+/** The alert's query, or else the service's errors. Empty where neither can be read. */
+export async function wholePlot(handling: Handling, incident: Incident): Promise<readonly Plot[]> {
+  const { systems, clock, inForce } = handling.deps;
+  const { alert, service, startedAt } = incident;
+  if (systems.gauges().length === 0) return [];
+  const minutes = Math.ceil((clock.now() - startedAt + marginMs) / 60_000);
+  for (const metric of [
+    plottedOf(queryToPlot(alert, service) ?? "").query,
+    service?.name && `errors ${serviceText(service)}`,
+  ]) {
+    if (!metric) continue;
+    const read = await readFor(handling, incident, `metrics ${metric} --since ${minutes}m`);
+    const picture = isRefusal(read) ? undefined : read.attachments.find((one) => one.picture !== undefined)?.picture;
+    if (picture !== undefined)
+      return [{ picture: overIncident(picture, incident, inForce().incidents.timeZone), source: { metric } }];
+  }
+  return [];
+}

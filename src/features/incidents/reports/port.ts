@@ -1,0 +1,122 @@
+// What the verbs about reports and figures are handed.
+import type { Incident } from "../../../core/records/incident.ts";
+import { reportCharactersMost } from "../../../core/records/incident-report.ts";
+import type { Person } from "../../../core/person.ts";
+import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { commandButton, notice } from "../model/words.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { Handling } from "../../../dispatch/handle.ts";
+import { findIncident, findToChange, ongoingIncidents } from "../record/find.ts";
+import { changeIncident } from "../record/store-step.ts";
+import { trySaveCanvas } from "./canvas.ts";
+import { currentReport } from "./draft.ts";
+import { addVersion, newestReport, newestVersion, storedText, whyNoMore } from "./versions.ts";
+
+export function incidentReportsPort(deps: Deps, handling: () => Handling): IncidentReports {
+  return {
+    async get(id, version, asking) {
+      const found = await findIncident(deps, id, asking);
+      if (isRefusal(found)) return found;
+      return version === undefined
+        ? (whyElsewhere(found) ?? currentReport(handling(), found))
+        : versionOf(deps, found, version);
+    },
+    async versions(id, asking) {
+      const found = await findIncident(deps, id, asking);
+      if (isRefusal(found)) return found;
+      await trySaveCanvas(deps, found);
+      const versions = await deps.store.incidents.reports(found.id);
+      if (versions.length > 0) return versions;
+      return (
+        whyElsewhere(found) ??
+        refuse(
+          "no-such-revision",
+          `${found.id} has no report yet.`,
+          `To draft it: \`/ops incident report ${found.id}\``,
+        )
+      );
+    },
+    async draft(id, asking) {
+      const found = await findToChange(deps, id, asking);
+      return isRefusal(found)
+        ? found
+        : (whyElsewhere(found) ?? whyNoMore(found) ?? currentReport(handling(), found, asking.person));
+    },
+    async save(id, markdown, asking) {
+      const found = await findToChange(deps, id, asking);
+      return isRefusal(found)
+        ? found
+        : (whyElsewhere(found) ??
+            whyNoReport(found, markdown) ??
+            save(deps, found, { markdown, actor: asking.person }));
+    },
+    list: async (declaredSince, limit) => ({
+      ongoing: await ongoingIncidents(deps.store),
+      declared: await deps.store.incidents.list({ declaredSince, limit }),
+    }),
+  };
+}
+
+function whyElsewhere({ id, mergedInto }: Incident): Refusal | null {
+  if (mergedInto === null) return null;
+  return refuse(
+    "incident-over",
+    `${id} was merged into ${mergedInto}.`,
+    `One report covers both: \`/ops incident report ${mergedInto}\``,
+  );
+}
+
+async function versionOf({ store }: Deps, incident: Incident, version: number): Promise<ShownReport | Refusal> {
+  const { id } = incident;
+  const report = await store.incidents.report(id, version);
+  if (report !== null) return { incident, report, warning: "" };
+  return refuse(
+    "no-such-revision",
+    `The report of ${id} has no version ${version}.`,
+    `List them: \`/ops incident report versions ${id}\``,
+  );
+}
+
+function whyNoReport({ id }: Incident, markdown: string): Refusal | null {
+  const hint = `Hand in the edited file: \`/ops incident report save ${id}\``;
+  if (markdown.trim() === "") return refuse("bad-argument", "The report is empty.", hint);
+  if (markdown.length > reportCharactersMost)
+    return refuse(
+      "too-long",
+      `The report has ${markdown.length} characters, and the limit is ${reportCharactersMost}.`,
+      "Shorten it.",
+    );
+  // The wrong file could be the report of a private incident.
+  const named = /^# (?:Incident|Drill) report (inc-\d+)/.exec(markdown.trim())?.[1] ?? id;
+  return named === id
+    ? null
+    : refuse("bad-argument", `Its heading says that this is the report of ${named}, not of ${id}.`, hint);
+}
+
+async function save(
+  deps: Deps,
+  found: Incident,
+  { markdown, actor }: { readonly markdown: string; readonly actor: Person },
+): Promise<ShownReport | Refusal> {
+  const { id } = found;
+  let warning = await trySaveCanvas(deps, found);
+  const saved = await changeIncident(deps, { id, actor }, async (now, tx) => {
+    const before = await newestReport(tx, now);
+    if (before?.markdown === storedText(markdown))
+      return refuse(
+        "already-so",
+        `This is the same text as version ${before.version}.`,
+        `Save your edits to the file, then type \`/ops incident report save ${id}\``,
+      );
+    const full = whyNoMore(now);
+    if (full !== null) return full;
+    if (before !== null && before.source !== "draft" && before.by?.userId !== actor.account.userId)
+      warning ||= `Version ${before.version} was edited too, and is kept. Check that your file has its changes.`;
+    const incident = await addVersion(deps, tx, { incident: now, actor, source: "file", markdown });
+    const text = `${actor.name} saved version ${newestVersion(incident)} of the report.`;
+    return { incident, says: [notice("info", [text], [commandButton("Report", `incident report ${id}`)])] };
+  });
+  const shown = isRefusal(saved) ? saved : await versionOf(deps, saved, newestVersion(saved));
+  return isRefusal(shown) ? shown : { ...shown, warning };
+}

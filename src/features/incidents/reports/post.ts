@@ -1,0 +1,91 @@
+// Posts the report in the incident's channel: when it is resolved, and before the channel is archived.
+import type { Incident } from "../../../core/records/incident.ts";
+import { code, type Message } from "../../../core/messages/message.ts";
+import { filesAsTextKey } from "../../../core/records/outbox.ts";
+import type { ShownReport } from "../model/reports-port.ts";
+import { type Store, StoreUnavailable } from "../../../core/ports/store.ts";
+import { reportMessage } from "../model/report/messages.ts";
+import { channelOf } from "../model/step.ts";
+import { notice } from "../model/words.ts";
+import type { Handling } from "../../../dispatch/handle.ts";
+import { changeIncident, postTo } from "../record/store-step.ts";
+import { isFirst } from "../../../dispatch/once.ts";
+import { currentReport } from "./draft.ts";
+import { newestReport, withReport } from "./versions.ts";
+
+/** After this the channel is archived anyway. The report stays in the store. */
+const waitMostMs = 3_600_000;
+
+async function tryReport(handling: Handling, incident: Incident): Promise<ShownReport | null> {
+  try {
+    return await currentReport(handling, incident);
+  } catch (error) {
+    if (error instanceof StoreUnavailable) throw error;
+    handling.deps.log.error("a report was not drafted", {
+      incident: incident.id,
+      error: error instanceof Error ? error : undefined,
+    });
+    return null;
+  }
+}
+
+function resolvedMessages({ id }: Incident, shown: ShownReport | null): readonly Message[] {
+  const again = code(`/ops incident report draft ${id}`);
+  if (shown === null)
+    return [
+      notice("warn", [
+        `${id} is resolved, but the bot could not draft its report. Its log says why. To try again: `,
+        again,
+      ]),
+    ];
+  const kept = notice("info", ["People have edited the report, so the bot left it as it is. For a new draft: ", again]);
+  return [reportMessage(shown), ...(shown.report.source === "draft" ? [] : [kept])];
+}
+
+export async function postReport(handling: Handling, incident: Incident): Promise<undefined> {
+  const { deps } = handling;
+  const { id, endedAt } = incident;
+  if (incident.state !== "resolved") return;
+  const says = resolvedMessages(incident, await tryReport(handling, incident));
+  await changeIncident(deps, { id, actor: null }, async (now, tx) =>
+    now.endedAt === endedAt &&
+    channelOf(now) !== null &&
+    (await isFirst(tx, `report:${now.room.name}:${endedAt}`, deps.clock))
+      ? { incident: now, says }
+      : null,
+  );
+}
+
+/** When to look again; null once Slack has the newest version with its files, or the wait is over. */
+export async function postFinalReport(handling: Handling, incident: Incident): Promise<number | null> {
+  const { deps } = handling;
+  const { id, endedAt, room } = incident;
+  const { channelId } = room;
+  if (incident.state !== "resolved" || endedAt === null || channelId === null || room.isArchived) return null;
+  const at = deps.clock.now();
+  const closing = incident.report?.closing;
+  const { since, key: posted } = closing?.endedAt === endedAt ? closing : { since: at, key: null };
+  const againAt = at + Math.round(Math.min(60_000, Math.max(300, (at - since) / 5)));
+  const isOver = at - since >= waitMostMs;
+  if (!isOver && posted !== null && !(await isPostedWhole(deps.store, posted))) return againAt;
+  const shown = await tryReport(handling, incident);
+  if (isOver) {
+    deps.log.warn("archiving no longer waits for the report", { incident: id });
+    return null;
+  }
+  const report = shown?.report ?? (await newestReport(deps.store, incident));
+  if (report === null) return null;
+  const warning = shown?.warning ?? "";
+  const key = `report:${room.name}:${endedAt}:${report.version}`;
+  if (key === posted) return warning === "" ? null : againAt;
+  await changeIncident(deps, { id, actor: null }, async (now, tx) => {
+    if (now.endedAt !== endedAt || now.room.channelId !== channelId || now.report?.closing?.key === key) return null;
+    await tx.outbox.put(postTo(channelId, key, reportMessage({ incident: now, report, warning }, "Final report")));
+    return { incident: withReport(now, { closing: { endedAt, since, key } }) };
+  });
+  return againAt;
+}
+
+async function isPostedWhole({ outbox }: Store, key: string): Promise<boolean> {
+  return (await outbox.sent(key)) !== null && (await outbox.unsent(filesAsTextKey(key))) !== "waiting";
+}

@@ -1,0 +1,51 @@
+// Stores a version of a report together with its audit record.
+import { hash } from "node:crypto";
+import type { Incident } from "../../../core/records/incident.ts";
+import { type Report, type ReportState, versionsMost } from "../../../core/records/incident-report.ts";
+import { type Person, refOf } from "../../../core/person.ts";
+import type { IncidentReads } from "../../../core/ports/incidents.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { tidied } from "../model/report/markdown.ts";
+import { originText } from "../model/report/messages.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { recordHappening } from "../record/store-step.ts";
+
+export const newestVersion = ({ report }: Incident): number => report?.newest?.version ?? 0;
+
+export const newestReport = (of: { readonly incidents: IncidentReads }, incident: Incident): Promise<Report | null> =>
+  of.incidents.report(incident.id, newestVersion(incident));
+
+export const withReport = (incident: Incident, state: ReportState): Incident => ({
+  ...incident,
+  report: { ...incident.report, ...state },
+});
+
+export const storedText = (markdown: string): string => redact(tidied(markdown));
+
+export function whyNoMore(incident: Incident): Refusal | null {
+  if (newestVersion(incident) < versionsMost) return null;
+  return refuse(
+    "over-limit",
+    `The report of ${incident.id} has reached the limit of ${versionsMost} versions.`,
+    `Get the newest and edit it elsewhere: \`/ops incident report ${incident.id}\``,
+  );
+}
+
+type Added = Pick<Report, "source" | "markdown"> &
+  Partial<Pick<Report, "plots">> & { readonly incident: Incident; readonly actor: Person | null };
+
+/** Answers the incident that the caller must store. An edit keeps the plots of the version before. */
+export async function addVersion(deps: Deps, tx: Tx, added: Added): Promise<Incident> {
+  const { incident, actor, source } = added;
+  const version = newestVersion(incident) + 1;
+  const markdown = storedText(added.markdown);
+  const by = actor === null ? null : refOf(actor);
+  const plots = added.plots ?? (await newestReport(tx, incident))?.plots ?? [];
+  const text = `Version ${version} of the report was ${originText({ source, by })} (sha256:${hash("sha256", markdown)}).`;
+  // Not in the timeline: each draft would outdate itself.
+  const { at } = await recordHappening(deps, tx, { kind: "evidence", text }, { incident, actor });
+  await tx.incidents.addReport({ incident: incident.id, version, at, source, by, markdown, plots });
+  return withReport(incident, { newest: { version, at } });
+}

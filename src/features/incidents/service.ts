@@ -1,0 +1,89 @@
+// Which service an incident is about. The cluster is asked with the person's rights, but may be what is down.
+import type { Asking } from "../../core/verbs/action.ts";
+import type { Service } from "../../core/records/incident.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { namesIn } from "./model/open.ts";
+import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { isBuiltInKind } from "../../dispatch/parse/kind-words.ts";
+import { channelDefaults } from "../../dispatch/parse/place.ts";
+import type { PlaceContext } from "../../dispatch/parse/resolve.ts";
+import { resolveTarget } from "../../dispatch/parse/resolve.ts";
+import { readTarget } from "../../dispatch/parse/target.ts";
+
+const patienceMs = 1_500;
+/** More words of a title are not looked up. */
+const wordsMost = 12;
+
+export function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | null {
+  const all = clusters.all();
+  return (all.length === 1 ? all[0] : all.find(({ isDefault }) => isDefault))?.name ?? null;
+}
+
+/** The first word that names a workload, else a namespace or cluster, else the channel's own place. */
+export async function serviceInTitle(deps: Deps, title: string, asking: Asking): Promise<Service | null> {
+  const words = namesIn(title).slice(0, wordsMost);
+  const usual = await usualPlace(deps, asking);
+  const named = words.find((word) => deps.clusters.get(word) !== null);
+  const place = named === undefined || named === usual.cluster ? usual : { cluster: named, namespace: null };
+  const answers = await Promise.all(words.map((word) => lookUp(deps, word, { asking, place })));
+  const found = answers.flatMap((one) => (one === null || isRefusal(one) ? [] : [one]));
+  const { cluster, namespace } = place;
+  return (
+    found.find(({ name }) => name !== null) ??
+    found.find((one) => one.namespace !== null) ??
+    (cluster === null ? null : { cluster, namespace, name: null })
+  );
+}
+
+/** A whole name counts as it is: not every service is a workload, and a workload may be gone. */
+export async function namedService(deps: Deps, text: string, asking: Asking): Promise<Service | Refusal> {
+  const place = await usualPlace(deps, asking);
+  const found = await lookUp(deps, text, { asking, place });
+  if (found !== null && !isRefusal(found)) return found;
+  const parts = readTarget(text, isBuiltInKind);
+  if (isRefusal(parts)) return parts;
+  const isUnknown = found === null || found.code === "cluster-unreachable";
+  const cluster = parts.cluster ?? place.cluster;
+  if (cluster !== null && (isUnknown || parts.namespace !== null || asking.isPressed === true))
+    return { cluster, namespace: parts.namespace ?? place.namespace, name: parts.name };
+  return refuse(
+    found?.code ?? "cluster-unreachable",
+    found?.message ?? `No cluster said what “${text}” is.`,
+    "Write it as CLUSTER:NAMESPACE/NAME.",
+  );
+}
+
+type Where = Pick<PlaceContext, "cluster" | "namespace">;
+
+async function usualPlace(deps: Deps, { channelId }: Asking): Promise<Where> {
+  const channel = await deps.people.channel(channelId);
+  const { cluster, namespace } = channelDefaults(deps, channelId, isRefusal(channel) ? "" : channel.name);
+  return { cluster: cluster ?? defaultCluster(deps), namespace };
+}
+
+/** null: nobody answered in time, or the person may not look. */
+async function lookUp(
+  deps: Deps,
+  text: string,
+  { asking: { person }, place }: { readonly asking: Asking; readonly place: Where },
+): Promise<Service | Refusal | null> {
+  if (whyNeverLet(deps, { name: "status", kind: "read" }, person) !== null) return null;
+  const over = new AbortController();
+  const target = await Promise.race([
+    resolveTarget(deps.clusters.as({ kind: "person", person, role: null }), {
+      ...{ verb: "incident", text, cluster: null, namespace: null, spec: { kinds: [], scope: "object-or-scope" } },
+      ...{ context: { objects: [], ...place }, commandWith: (other) => `incident service ${other}` },
+    }),
+    deps.clock.wait(patienceMs, over.signal).then(() => null),
+  ]).finally(() => over.abort());
+  if (target === null || isRefusal(target)) return target;
+  if (target.kind === "everything") return null;
+  const {
+    cluster,
+    namespace = null,
+    name = null,
+  }: Pick<Service, "cluster"> & Partial<Service> = target.kind === "object" ? target.object : target;
+  return { cluster, namespace, name };
+}

@@ -1,0 +1,248 @@
+// Alerts from the webhook open incidents, join them, and end in them. One delivery is one transaction.
+
+import { isDeepStrictEqual } from "node:util";
+import { accountPerson } from "../../core/account.ts";
+import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
+import { noRequest } from "../../core/ids.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import type { Message } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import type { KnownAlert } from "../../core/ports/incidents.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Job } from "../../core/ports/stored-jobs.ts";
+import type { Rated } from "./model/alerts.ts";
+import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "./model/alerts.ts";
+import { isAboutTheSame, mostOngoing, openIncident } from "./model/open.ts";
+import type { Happening, IncidentStep } from "./model/step.ts";
+import { commandButton, notice } from "./model/words.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { alertSources, listAlerts } from "./record/alert-sources.ts";
+import { ongoingIncidents } from "./record/find.ts";
+import { storeStep } from "./record/store-step.ts";
+import { type AlertNews, type BegunAlert, needsCheck, newsOf } from "./alert-news.ts";
+import { announcementChannel, occasionOf } from "./declare.ts";
+
+/** Incidents that alerts open on one cluster within this time probably have one cause. */
+const linkedWithinMs = 300_000;
+const linksMost = 10;
+/** Alerts open no more, so that people can still declare theirs. The rest gather in one incident. */
+const mostByAlerts = mostOngoing / 2;
+const overflow = { title: "Alerts of many more services", service: null };
+
+type Subject = Pick<Incident, "title" | "service">;
+
+interface Taking {
+  readonly deps: Deps;
+  readonly tx: Tx;
+  readonly actor: Person;
+  readonly announcedIn: string;
+  /** As they are stored now, by id. */
+  readonly open: Map<string, Incident>;
+}
+
+/** Durable when it resolves. An alert that is known to fire opens nothing, even where its incident was resolved. */
+export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): Promise<void> {
+  const isChecked = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
+  const listing = isChecked ? await listAlerts(deps) : null;
+  const trusted = deps.inForce().incidents.alerts?.trusted ?? {};
+  await withTaking(deps, async (taking) => {
+    const { tx } = taking;
+    const news = await newsOf(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
+    await storeNews(taking, { ...news, ended: [] });
+    await noteTruncation(taking, delivered);
+    await storeNews(taking, { begun: [], ended: news.ended, updated: [] });
+    if (isChecked || news.begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
+  });
+  deps.nudge();
+}
+
+/** One job for all incidents; none where there is no Alertmanager to ask. */
+export function alertCheckJobs(deps: Deps): readonly Job[] {
+  const job = { id: "check-alerts", kind: "check-alerts", request: noRequest, dueAt: deps.clock.now() } as const;
+  return alertSources(deps).length === 0 ? [] : [job];
+}
+
+/** One transaction, as the account of the webhook. */
+export async function withTaking(deps: Deps, work: (taking: Taking) => Promise<void>): Promise<void> {
+  const { accounts, incidents: config } = deps.inForce();
+  const account = accounts.find(({ name }) => name === config.alerts?.account);
+  if (account === undefined) throw new Error("incidents.alerts names no account");
+  const actor = accountPerson(account, config.timeZone);
+  const announcedIn = await announcementChannel(deps, deps.channels.approvals);
+  await deps.store.transact(async (tx) => {
+    const open = new Map((await ongoingIncidents(tx)).map((one) => [one.id, one]));
+    await work({ deps, tx, actor, announcedIn, open });
+  });
+}
+
+export async function storeNews(taking: Taking, { begun, ended, updated }: AlertNews): Promise<void> {
+  const homes = Map.groupBy(begun, ({ firedIn = "" }) =>
+    taking.open.get(firedIn)?.isPrivate === false ? firedIn : null,
+  );
+  for (const [id, some] of homes) await (id === null ? begin(taking, some) : join(taking, id, some));
+  await taking.tx.incidents.putAlerts([...updated, ...ended.map((one) => ({ ...one, isFiring: false }))]);
+  for (const [id, some] of Map.groupBy(ended, ({ incident }) => incident)) await end(taking, id, some);
+}
+
+/** Alertmanager leaves out what is over `max_alerts`, and sends it once the group is small enough. */
+async function noteTruncation(taking: Taking, delivered: readonly SentAlert[]): Promise<void> {
+  const group = delivered[0]?.group;
+  if (group === undefined) return;
+  const known = group.isTruncated ? await taking.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
+  const touched = new Set(known.map(({ incident }) => incident));
+  for (const { id, truncatedGroups: groups = [] } of [...taking.open.values()]) {
+    if (touched.has(id) && !groups.includes(group.key)) await setTruncatedGroups(taking, id, [...groups, group.key]);
+    if (!group.isTruncated && groups.includes(group.key))
+      await setTruncatedGroups(
+        taking,
+        id,
+        groups.filter((key) => key !== group.key),
+      );
+  }
+}
+
+export async function setTruncatedGroups(
+  taking: Taking,
+  id: string,
+  truncatedGroups: readonly string[],
+): Promise<void> {
+  const before = taking.open.get(id);
+  if (before === undefined) return;
+  const incident = { ...before, truncatedGroups };
+  await store(taking, { incident, says: allClear(incident) }, before);
+}
+
+function allClear(incident: Incident): readonly Message[] {
+  const { id, alerts, truncatedGroups = [] } = incident;
+  if (alerts.firing > 0 || truncatedGroups.length > 0 || !isOngoing(incident)) return [];
+  return [notice("ok", [`No alert of ${id} fires any more.`], [commandButton("Resolve", `incident resolve ${id}`)])];
+}
+
+export const isAbout = (incident: Incident, alert: FiredAlert): boolean => takesAlertsOf(incident, subjectOf(alert));
+
+async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void> {
+  const { deps, tx, open } = taking;
+  const config = deps.inForce().incidents;
+  // A private incident takes no alerts: an outage must not hide in it.
+  const homes = new Map<Subject, string>();
+  for (const incident of [...open.values()].filter(({ isPrivate }) => !isPrivate)) {
+    homes.set(incident, incident.id);
+    for (const id of incident.merged) homes.set((await tx.incidents.get(id)) ?? incident, incident.id);
+  }
+  const homeOf = (subject: Subject) => [...homes].find(([other]) => takesAlertsOf(other, subject))?.[1];
+  const joining = new Map<string, BegunAlert[][]>();
+  for (const group of Map.groupBy(
+    fresh,
+    ({ alert }) =>
+      `${alert.cluster ?? `?${alert.unknownCluster?.value}`}:${alert.namespace}/${alert.workload ?? alert.name}`,
+  ).values()) {
+    const worst = worstOf(
+      group.map(({ alert }) => alert),
+      config,
+      config.alerts?.trusted ?? {},
+    );
+    if (worst === null) continue;
+    const own = subjectOf(worst.alert);
+    const isFull = open.size >= mostByAlerts;
+    let id = homeOf(own) ?? (isFull ? homeOf(overflow) : undefined);
+    if (id === undefined) {
+      id = await opened(taking, isFull ? overflow : { ...own, ...worst });
+      homes.set(isFull ? overflow : own, id);
+    }
+    if (!joining.has(id)) joining.set(id, []);
+    joining.get(id)?.push(group);
+  }
+  for (const [id, groups] of joining) await join(taking, id, groups.flat());
+}
+
+/** Stricter than what people are offered: nobody is asked here. */
+function takesAlertsOf({ service: a, title }: Subject, other: Subject): boolean {
+  const b = other.service;
+  if (a?.cluster !== b?.cluster || a?.name !== b?.name) return false;
+  return a?.name
+    ? isAboutTheSame({ service: a, title }, other)
+    : a?.namespace === b?.namespace && title === other.title;
+}
+
+async function opened(taking: Taking, subject: Subject & Partial<Rated>): Promise<string> {
+  const { deps, tx, actor, announcedIn, open } = taking;
+  const occasion = occasionOf(deps, actor);
+  const near = [...open.values()]
+    .filter(
+      ({ declaredBy, declaredAt, isPrivate }) =>
+        declaredBy.userId === occasion.by.userId && !isPrivate && occasion.now - declaredAt <= linkedWithinMs,
+    )
+    .filter(({ service }) => service?.cluster === subject.service?.cluster)
+    .slice(0, linksMost);
+  const id = await tx.incidents.nextId();
+  await store(taking, openIncident(id, { ...subject, announcedIn, linked: near.map((one) => one.id) }, occasion), null);
+  for (const other of near.filter(({ linked }) => linked.length < linksMost))
+    await store(taking, { incident: { ...other, linked: [...other.linked, id] } }, other);
+  return id;
+}
+
+async function join(taking: Taking, id: string, sent: readonly BegunAlert[]): Promise<void> {
+  const { deps, tx, open } = taking;
+  const before = open.get(id);
+  if (before === undefined) throw new Error(`${id} is not open`);
+  const { config, now } = occasionOf(deps, taking.actor);
+  const alerts = sent.map(({ alert }) => alert);
+  // An alert gives powers over its own service only.
+  const isOwn = (alert: FiredAlert) =>
+    before.service !== null && isDeepStrictEqual(subjectOf(alert).service, before.service);
+  const worst = worstOf(alerts, config, alerts.every(isOwn) ? (config.alerts?.trusted ?? {}) : {});
+  const { incident, happened = [] } = worst === null ? { incident: before } : withWorst(before, worst, now);
+  await tx.incidents.putAlerts(
+    sent.map(({ key, alert, isDoubted, listedBy = "" }) => ({
+      key,
+      incident: id,
+      isFiring: true,
+      name: alert.name,
+      heardAt: isDoubted ? 0 : now,
+      listedBy,
+    })),
+  );
+  const { all, firing } = before.alerts;
+  const began: Happening = { kind: "alert", text: `${alertNames(alerts)} began to fire.` };
+  const told = [...(all > 0 && firing === 0 ? [began] : []), ...happened];
+  await store(
+    taking,
+    {
+      incident: {
+        ...withSettingAlerts(before, incident, alerts.filter(isOwn)),
+        alerts: {
+          all: all + sent.filter(({ firedIn, isCounted }) => !isCounted || firedIn !== id).length,
+          firing: firing + sent.length,
+        },
+        ...(firing === 0 ? { changedAt: now } : {}),
+      },
+      happened: [began, ...happened],
+      says: told.map(({ text }) => notice("warn", [text])),
+    },
+    before,
+  );
+}
+
+/** Only a person ends the incident. */
+async function end(taking: Taking, id: string, alerts: readonly KnownAlert[]): Promise<void> {
+  const before = await taking.tx.incidents.get(id);
+  if (before === null) return;
+  const firing = before.alerts.firing - alerts.length;
+  const { incident, happened = [], says = [] } = withoutAlerts(before, alerts);
+  const next = { ...incident, alerts: { ...before.alerts, firing } };
+  const clear = allClear(next);
+  await store(
+    taking,
+    {
+      incident: clear.length === 0 ? next : { ...next, changedAt: taking.deps.clock.now() },
+      happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing.` }, ...happened],
+      says: [...says, ...clear],
+    },
+    before,
+  );
+}
+
+async function store({ deps, tx, actor, open }: Taking, step: IncidentStep, before: Incident | null): Promise<void> {
+  open.set(step.incident.id, await storeStep(deps, tx, step, { actor, before }));
+}

@@ -1,0 +1,78 @@
+// Updates for stakeholders: a person sends them, and the bot reminds of them.
+
+import type { Incident } from "../../core/records/incident.ts";
+import { bold, message, person } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { reminderDue } from "./model/due.ts";
+import { hasEnded } from "./model/life.ts";
+import { channelOf } from "./model/step.ts";
+import {
+  commandButton,
+  headline,
+  incidentIcon,
+  lengthText,
+  notice,
+  roomSpan,
+  updateButton,
+} from "./model/words.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { changeIncident, postTo } from "./record/store-step.ts";
+import type { TaskHandler } from "./jobs.ts";
+
+/** The update of a private incident stays in its own channel. Answers where it goes. */
+export async function sendUpdate(deps: Deps, { id }: Incident, text: string, actor: Person): Promise<string | Refusal> {
+  const { updatesChannel } = deps.inForce().incidents;
+  const configured = updatesChannel === undefined ? null : await deps.channelId(updatesChannel);
+  if (isRefusal(configured)) return configured;
+  const readers = (incident: Incident) =>
+    incident.isPrivate ? channelOf(incident) : (configured ?? incident.announcedIn);
+  const sent = await changeIncident(deps, { id, actor }, async (incident, tx) => {
+    const channelId = readers(incident);
+    if (incident.state === "merged") return hasEnded(incident);
+    if (channelId === null)
+      return refuse(
+        "busy",
+        `${id} has no channel to send the update to.`,
+        `See its state: \`/ops incident show ${id}\``,
+      );
+    const said = message(`Update on ${id}: ${headline(incident)}`, [
+      { kind: "text", icon: incidentIcon(incident), text: [bold(headline(incident))] },
+      { kind: "text", text: [text] },
+      { kind: "small", text: [`Update from ${actor.name} · `, roomSpan(incident)] },
+    ]);
+    if (channelId !== channelOf(incident))
+      await tx.outbox.put(postTo(channelId, `${id}:update:${incident.revision}`, said));
+    return {
+      incident: { ...incident, update: { at: deps.clock.now(), text }, remindedAt: null },
+      happened: [{ kind: "update", text }],
+      says: [said],
+    };
+  });
+  return isRefusal(sent) ? sent : (readers(sent) ?? "");
+}
+
+export const remindOfUpdate: TaskHandler = async ({ deps }, incident) => {
+  const config = deps.inForce().incidents;
+  const due = reminderDue(incident, config);
+  const now = deps.clock.now();
+  if (due === null) return undefined;
+  if (due > now) return { againAt: due };
+  await changeIncident(deps, { id: incident.id, actor: null }, (stored) => {
+    if (reminderDue(stored, config) !== due) return null;
+    const { id, roles, update, openedAt, changedAt, remindedAt } = stored;
+    const who = roles.communications ?? roles.lead;
+    const isForgotten = remindedAt !== null && changedAt <= remindedAt;
+    const text = isForgotten
+      ? `Nothing has changed in ${id} for ${lengthText(now - changedAt)}. Is it over?`
+      : `An update on ${id} is overdue: there was none for ${lengthText(now - Math.max(update?.at ?? 0, openedAt))}.`;
+    const buttons = [
+      updateButton(stored),
+      ...(isForgotten ? [commandButton("Resolve", `incident resolve ${id}`)] : []),
+    ];
+    const said = notice("wait", [...(who === undefined ? [] : [person(who.userId), " "]), text], buttons);
+    return { incident: { ...stored, remindedAt: now }, says: [{ ...said, summary: text }] };
+  });
+  return undefined;
+};

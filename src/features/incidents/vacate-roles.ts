@@ -1,0 +1,30 @@
+// Takes an incident's roles from deactivated people. Without a lead, the escalation starts again.
+import { incidentRoles, isOngoing } from "../../core/records/incident.ts";
+import { leadButton, notice } from "./model/words.ts";
+import { isDeactivated } from "../../dispatch/deactivated.ts";
+import { changeIncident } from "./record/store-step.ts";
+import type { TaskHandler } from "./jobs.ts";
+
+export const vacateRoles: TaskHandler = async ({ deps }, { id, roles }) => {
+  for (const role of incidentRoles) {
+    const holder = roles[role];
+    if (holder === undefined || !(await isDeactivated(deps.people, holder.userId))) continue;
+    await changeIncident(deps, { id, actor: null }, (now) => {
+      const { [role]: held, ...others } = now.roles;
+      if (!isOngoing(now) || held?.userId !== holder.userId) return null;
+      const isLead = role === "lead";
+      const text = `The role ${role} is free: the Slack account of ${holder.name} is deactivated.`;
+      return {
+        incident: {
+          ...now,
+          roles: others,
+          people: now.people.filter((userId) => userId !== holder.userId),
+          escalation: isLead ? { steps: 0, at: deps.clock.now() } : now.escalation,
+        },
+        happened: [{ kind: "role", text }],
+        says: [notice("warn", [text], isLead ? [leadButton(now)] : [])],
+      };
+    });
+  }
+  return undefined;
+};

@@ -1,0 +1,68 @@
+// The CronJobs that read a dataset, and those that its quarantine holds.
+import { textAt } from "../../../core/json/json.ts";
+import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { Dataset } from "./port.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { listerOf } from "../../../kubernetes/live/list.ts";
+import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
+import { quoted, shortName } from "./dataset.ts";
+import { heldNames } from "./holds.ts";
+
+export interface Consumed {
+  readonly dataset: Dataset;
+  readonly consumers: readonly Live[];
+  /** For the card: what may read the dataset and is not among them. */
+  readonly notes: readonly string[];
+}
+
+/** Its value is the dataset's namespace. */
+export const consumerLabel = ({ name }: ObjectRef): string => `consumes.countersign.dev/${name}`;
+
+const mostConsumers = 50;
+
+/** Those with the label, in every namespace that the person may list. */
+export async function readConsumers(clusters: Clusters, dataset: Dataset): Promise<Consumed | Refusal> {
+  const { ref } = dataset;
+  const cluster = clusterOf(clusters, ref.cluster);
+  const list = isRefusal(cluster) ? cluster : await listerOf(cluster, null);
+  if (isRefusal(list)) return list;
+  const label = consumerLabel(ref);
+  const { items, gaps, whole } = await list("cronjobs.batch", { labelSelector: label });
+  const again = `To see them: \`/ops get cronjobs -n ${ref.namespace}\``;
+  if (whole.length === 0)
+    return refuse("cluster-unreachable", `The consumers of ${shortName(ref)} could not be listed. ${gaps[0]}`, again);
+  const labelOf = ({ object }: Live) => textAt(object, "metadata", "labels", label);
+  const isOurs = (one: Live) =>
+    (["", "true"].includes(labelOf(one)) ? one.ref.namespace : labelOf(one)) === ref.namespace;
+  const labelled = items.filter((one) => one.ref.uid !== ref.uid);
+  const consumers = labelled.filter(isOurs);
+  if (consumers.length > mostConsumers) {
+    const says = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${mostConsumers}.`;
+    return refuse("bad-argument", says, again);
+  }
+  const others = labelled
+    .filter((one) => !isOurs(one))
+    .slice(0, 5)
+    .map((one) => `${shortName(one.ref)} is not held: its label says ${quoted(labelOf(one))}, not “${ref.namespace}”.`);
+  return { dataset, consumers, notes: [...gaps.map((gap) => `Consumers may be missing. Not read: ${gap}`), ...others] };
+}
+
+/** Also those that have lost their label. One that can't be read refuses it all, or it would stay suspended for good. */
+export async function readHeld(clusters: Clusters, dataset: Dataset): Promise<readonly Live[] | Refusal> {
+  const cluster = clusterOf(clusters, dataset.ref.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const read = await severalAtOnce(heldNames(dataset), 4, async (text): Promise<readonly Live[] | Refusal> => {
+    const [namespace = "", name = ""] = text.split("/");
+    const object = await cluster.read({ ...dataset.ref, namespace, name });
+    if (isRefusal(object)) {
+      const says = `The quarantine holds ${text}, which could not be read. ${object.message}`;
+      return refuse(object.code, says, `To see all that it holds: \`/ops quality ${typedName(dataset.ref)}\``);
+    }
+    return object === null
+      ? []
+      : [{ object, ref: { ...dataset.ref, namespace, name, uid: textAt(object, "metadata", "uid") } }];
+  });
+  return read.find(isRefusal) ?? read.flatMap((one) => (isRefusal(one) ? [] : one));
+}

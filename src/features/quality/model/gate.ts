@@ -1,0 +1,70 @@
+// Whether a dataset's gate is open. Only a fresh validation that has passed opens it. Pure.
+import { textAt } from "../../../core/json/json.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
+import type { Dataset, Validations } from "./port.ts";
+import type { Tally, Validation } from "../../../core/records/quality.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { age } from "../../../kubernetes/age.ts";
+import { slackMs } from "./readers/read-log.ts";
+import { annotationOf, isQuarantined, maxAgeAnnotation, quoted } from "./dataset.ts";
+
+/** The worst first. */
+export const states = ["quarantined", "failed", "no result", "stale", "unknown", "running", "passed"] as const;
+export type State = (typeof states)[number];
+
+export interface Gate {
+  /** Open only as `passed`. */
+  readonly state: State;
+  /** Whole sentences, without the names of checks. */
+  readonly says: string;
+}
+
+/** A nightly validation may be two hours late. */
+const defaultMaxAge = "26h";
+
+export const hasPassed = ({ tally, trouble }: Validation): boolean =>
+  trouble === null && tally !== null && tally.failed === 0;
+
+const totalOf = ({ passed, warned, failed }: Tally): number => passed + warned + failed;
+export const scoreOf = (tally: Tally): number => tally.passed / totalOf(tally);
+/** Rounded down, so that 100% means all. */
+export const percentOf = (tally: Tally): number => Math.floor((tally.passed * 100) / totalOf(tally));
+
+export function resultWords({ tally, trouble }: Validation): string {
+  if (tally === null) return trouble ?? "";
+  const others = [
+    tally.failed > 0 ? `, ${tally.failed} failed` : "",
+    tally.warned > 0 ? `, ${tally.warned} warned` : "",
+  ];
+  const counts = `Score ${percentOf(tally)}%: ${tally.passed} of ${totalOf(tally)} checks passed${others.join("")}.`;
+  return trouble === null ? counts : `${counts} ${trouble}`;
+}
+
+export function gateOf(dataset: Dataset, validations: Validations | Refusal, now: number): Gate {
+  if (isQuarantined(dataset)) return { state: "quarantined", says: "It is in quarantine." };
+  if (isRefusal(validations)) return { state: "unknown", says: validations.message };
+  const [last] = validations.ended;
+  if (validations.running !== null) return { state: "running", says: `Job ${validations.running} has not ended.` };
+  if (last === undefined) return { state: "no result", says: "No validation was found." };
+  if (hasLostRun(dataset, last))
+    return { state: "no result", says: "A later validation was deleted before anybody read its result." };
+  if (!hasPassed(last)) return { state: last.tally === null ? "no result" : "failed", says: resultWords(last) };
+  return whyStale(dataset, last, now) ?? { state: "passed", says: resultWords(last) };
+}
+
+/** The controller and the API server have a clock each. Two starts are at least a minute apart. */
+const skewMs = 30_000;
+
+/** The CronJob remembers its last start, also once that Job is gone. */
+const hasLostRun = ({ object }: Dataset, last: Validation): boolean =>
+  Date.parse(textAt(object, "status", "lastScheduleTime")) > last.at + skewMs;
+
+function whyStale(dataset: Dataset, last: Validation, now: number): Gate | null {
+  const maxAge = annotationOf(dataset, maxAgeAnnotation) || defaultMaxAge;
+  const ms = readDuration(maxAge);
+  if (isRefusal(ms))
+    return { state: "unknown", says: `${maxAgeAnnotation} is ${quoted(maxAge)}, not a duration like 90m, 6h or 7d.` };
+  if (last.at > now + slackMs) return { state: "unknown", says: "The last validation is dated in the future." };
+  if (now - last.at <= ms) return null;
+  return { state: "stale", says: `The last validation is ${age(now - last.at)} old. The limit is ${maxAge}.` };
+}

@@ -1,0 +1,69 @@
+// What a quarantine holds. Both sides keep a list, so that a release restores just what the quarantine changed.
+import type { AccessRule, Asking } from "../../../core/verbs/action.ts";
+import { at, type JsonObject } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Draft, ObjectChange } from "../../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
+import { boundTo, patchOf } from "../../../changes/drafts/change.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { annotationOf, shortName } from "./dataset.ts";
+
+/** On a dataset: the CronJobs that it holds. */
+export const holdsAnnotation = "countersign.dev/holds";
+/** On a consumer: the datasets that hold it. It was running before the first of them did. */
+export const heldByAnnotation = "countersign.dev/held-by";
+
+export const patchCronJobs: readonly AccessRule[] = [{ group: "batch", resource: "cronjobs", verbs: ["patch"] }];
+
+/** Whoever may annotate must not put a flag or a path into somebody else's command. */
+const plainName = /^[a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,62}$/;
+
+const namesIn = (live: Live, key: string): readonly string[] =>
+  annotationOf(live, key)
+    .split(",")
+    .map((one) => one.trim())
+    .filter((one) => plainName.test(one));
+
+export const heldNames = (dataset: Live): readonly string[] => namesIn(dataset, holdsAnnotation);
+export const holdersOf = (consumer: Live): readonly string[] => namesIn(consumer, heldByAnnotation);
+export const isSuspended = ({ object }: Live): boolean => at(object, "spec", "suspend") === true;
+
+/** null takes the annotation away. */
+export const listText = (names: readonly string[]): string | null => [...new Set(names)].sort().join(",") || null;
+
+export interface Edit {
+  readonly live: Live;
+  readonly annotations: JsonObject;
+  readonly suspend?: boolean;
+}
+
+export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goals" | "risks"> {
+  const changeOf = ({ live, annotations, suspend }: Edit): ObjectChange => {
+    const change = patchOf(live, {
+      metadata: { annotations },
+      ...(suspend === undefined ? {} : { spec: { suspend } }),
+    });
+    return suspend === false ? boundTo(change, "spec.jobTemplate", "spec.schedule") : change;
+  };
+  const alone = { autoscalers: [], disruptionBudgets: [] };
+  return {
+    changes: edits.map(changeOf),
+    goals: edits.map(({ live }) => ({ kind: "present", object: live.ref })),
+    // Helm and kubectl leave alone what their manifests don't name.
+    risks: edits
+      .flatMap(({ live }) => ownershipFacts(live.object, fullName(live.ref), alone))
+      .filter(({ kind }) => kind === "gitops-owns"),
+  };
+}
+
+/** A Job that is started by hand would get around the hold. An earlier step of a run may end it. */
+export function whyHeld(cronJob: Live, { isAhead }: Asking): Refusal | null {
+  const [holder] = holdersOf(cronJob);
+  if (holder === undefined || !isSuspended(cronJob) || isAhead === true) return null;
+  return refuse(
+    "gate-closed",
+    `${shortName(cronJob.ref)} is held: the dataset ${holder} is in quarantine.`,
+    `To see why: \`/ops quality ${cronJob.ref.cluster}:${holder}\``,
+  );
+}

@@ -1,0 +1,65 @@
+// The result of one Job that has ended, from the log of its last pod.
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Validation } from "../../../core/records/quality.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { jobStatus } from "../../../kubernetes/job-status.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { noResult, type Result, readLog } from "./readers/read-log.ts";
+import type { Format } from "./readers/report.ts";
+
+const limits = { tailLines: 100_000, limitBytes: 4_000_000 };
+
+export const createdAt = (object: KubeObject): number =>
+  Date.parse(textAt(object, "metadata", "creationTimestamp")) || 0;
+
+export interface Reading {
+  readonly cluster: Cluster;
+  readonly format: Format;
+  /** The policy's word on the log of this pod. */
+  readonly whyNot: (pod: ObjectRef) => Refusal | null;
+}
+
+/** A refusal says nothing about the Job: a later try may read it. */
+export async function readJob(reading: Reading, job: Live): Promise<Validation | Refusal> {
+  const pod = await lastPod(reading.cluster, job);
+  if (isRefusal(pod)) return pod;
+  const result =
+    pod === null ? noResult("The Job's pod is gone, and its log with it.") : await resultOf(reading, job, pod);
+  if (isRefusal(result)) return result;
+  // Both tools' scripts usually exit with 1 when a check fails: then the checks say it all.
+  const isUnexplained = jobStatus(job.object).kind === "failed" && !((result.tally?.failed ?? 0) > 0);
+  return {
+    ...{ job: job.ref.name, jobUid: job.ref.uid, pod: pod?.name ?? null, at: createdAt(job.object) },
+    tally: result.tally,
+    trouble: isUnexplained ? `The Job failed. ${result.trouble ?? ""}`.trim() : result.trouble,
+  };
+}
+
+async function lastPod(cluster: Cluster, { ref, object }: Live): Promise<ObjectRef | null | Refusal> {
+  const kind = await cluster.kindOfManifest("v1", "Pod");
+  if (isRefusal(kind)) return kind;
+  const labelSelector = selectorText(at(object, "spec", "selector"));
+  const pods = await cluster.list({ kind, namespace: ref.namespace, labelSelector, limit: 500 });
+  if (isRefusal(pods)) return pods;
+  const phase = jobStatus(object).kind === "succeeded" ? "Succeeded" : "Failed";
+  const [pod] = pods.items
+    .filter((one) => listAt(one, "metadata", "ownerReferences").some((owner) => textAt(owner, "uid") === ref.uid))
+    .filter((one) => textAt(one, "status", "phase") === phase)
+    .toSorted((a, b) => createdAt(b) - createdAt(a));
+  if (pod === undefined) return null;
+  return { ...ref, kind, name: textAt(pod, "metadata", "name"), uid: textAt(pod, "metadata", "uid") };
+}
+
+async function resultOf({ cluster, format, whyNot }: Reading, job: Live, pod: ObjectRef): Promise<Result | Refusal> {
+  if (["completions", "parallelism"].some((key) => numberAt(job.object, 1, "spec", key) > 1))
+    return noResult("The Job runs several pods. A validation must run in one.");
+  const query = { namespace: pod.namespace ?? "", pod: pod.name, previous: false, withRows: true, ...limits } as const;
+  const log = whyNot(pod) ?? (await cluster.logs(query));
+  if (isRefusal(log)) return log.code === "no-logs" ? noResult("The Job's container never started.") : log;
+  // What is missing may have held a result that failed.
+  if (log.more) return noResult("The log could not be read whole. The limit is 4 MB and 100,000 lines.");
+  return readLog(log.text, format, createdAt(job.object));
+}

@@ -1,0 +1,67 @@
+// The JSON objects among the lines of a log, as Python writes them. Linear in the log's length.
+
+import { isJsonObject, type JsonObject } from "../../../../core/json/json.ts";
+import { jsonLimits } from "../../../../core/json/read-json.ts";
+import { readLargeJson } from "../../../../core/json/read-large-json.ts";
+import { timeSlices } from "../../../../core/async/turns.ts";
+import { withoutColours } from "../../../../core/text/without-colours.ts";
+
+export interface Documents {
+  readonly whole: readonly JsonObject[];
+  /** All other text, with whatever only began like an object. */
+  readonly rest: string;
+  /** Why one of those was not read, where that was a limit: completes "An object …". */
+  readonly overLimit: string | null;
+}
+
+export async function documentsIn(log: string): Promise<Documents> {
+  const text = withoutColours(log);
+  const opening = /\{\s*"/g;
+  const pause = timeSlices();
+  const whole: JsonObject[] = [];
+  const rest: string[] = [];
+  let overLimit: string | null = null;
+  let from = 0;
+  for (let found = opening.exec(text); found !== null; found = opening.exec(text)) {
+    const { end, json } = await objectAt(text, found.index, pause);
+    const read = json === null ? null : await readLargeJson(json, jsonLimits.outsideSystem);
+    opening.lastIndex = end;
+    if (read?.kind === "over-limit") overLimit = read.problem;
+    if (read?.kind !== "json" || !isJsonObject(read.value)) continue;
+    whole.push(read.value);
+    rest.push(text.slice(from, found.index));
+    from = end;
+  }
+  return { whole, rest: [...rest, text.slice(from)].join("\n"), overLimit };
+}
+
+/** Python writes these for floats, and JSON has no words for them. */
+const notNumbers = ["NaN", "Infinity", "-Infinity"];
+
+/** Up to the bracket that closes it, or to the first thing that is no JSON. */
+async function objectAt(
+  text: string,
+  start: number,
+  pause: () => Promise<void>,
+): Promise<{ readonly end: number; readonly json: string | null }> {
+  const word = /[\s,:]+|[{}[\]]|true|false|null|NaN|-?Infinity|-?\d[\d.eE+-]*/y;
+  let [json, copiedTo, at, depth] = ["", start, start, 0];
+  for (let tokens = 0; tokens === 0 || depth > 0; tokens += 1) {
+    if (tokens % 10_000 === 0) await pause();
+    word.lastIndex = at;
+    const token = text[at] === '"' ? stringAt(text, at) : word.exec(text)?.[0];
+    if (token === undefined) return { end: at, json: null };
+    if (token === "{" || token === "[") depth++;
+    if (token === "}" || token === "]") depth--;
+    if (notNumbers.includes(token)) [json, copiedTo] = [`${json}${text.slice(copiedTo, at)}null`, at + token.length];
+    at += token.length;
+  }
+  return { end: at, json: json + text.slice(copiedTo, at) };
+}
+
+/** A pattern for this would overflow the stack on a long string. */
+function stringAt(text: string, start: number): string | undefined {
+  for (let at = start + 1; at < text.length && text[at] !== "\n"; at += text[at] === "\\" ? 2 : 1)
+    if (text[at] === '"') return text.slice(start, at + 1);
+  return undefined;
+}

@@ -1,0 +1,55 @@
+// Great Expectations: a validation's `to_json_dict()`, and the `describe_dict()` of a validation or a checkpoint.
+import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../../core/json/json.ts";
+import { type Checked, momentAt, type Report, rowsIn } from "./report.ts";
+
+/** Empty for any other object. */
+export function greatExpectations(document: JsonObject): readonly Report[] {
+  if (at(document, "statistics", "evaluated_expectations") !== undefined) return [validationOf(document)];
+  if (at(document, "statistics", "evaluated_validations") === undefined) return [];
+  const reports = listAt(document, "validation_results").map(validationOf);
+  const isWhole = reports.length === numberAt(document, -1, "statistics", "evaluated_validations");
+  const checks = reports.flatMap((one) => one.checks);
+  const trouble = isWhole ? contradiction(document, checks) : "The checkpoint lists only some of its validations.";
+  return [...reports, { format: "great-expectations", checks: [], at: null, trouble }];
+}
+
+function validationOf(validation: Json): Report {
+  const checks = [...listAt(validation, "results"), ...listAt(validation, "expectations")].map(checkOf);
+  return {
+    format: "great-expectations",
+    checks,
+    at: momentAt(validation, "meta", "run_id", "run_time"),
+    trouble: troubleOf(validation, checks),
+  };
+}
+
+function troubleOf(validation: Json, checks: readonly Checked[]): string | null {
+  if (checks.length !== numberAt(validation, -1, "statistics", "evaluated_expectations"))
+    return "The result lists only some of its expectations.";
+  // The tool calls an empty suite a success.
+  return checks.length === 0 ? "A suite has no expectations." : contradiction(validation, checks);
+}
+
+function contradiction(result: Json, checks: readonly Checked[]): string | null {
+  const isExplained = at(result, "success") === true || checks.some(({ outcome }) => outcome !== "passed");
+  return isExplained ? null : "The result is no success, but names no expectation that failed.";
+}
+
+function checkOf(result: Json): Checked {
+  const config = at(result, "expectation_config") ?? result;
+  const type = textAt(config, "type") || textAt(config, "expectation_type") || "an expectation";
+  const column = textAt(config, "kwargs", "column");
+  const name = column === "" ? type : `${column}: ${type}`;
+  if (hasRaised(result)) return { name, outcome: "failed", detail: "could not be checked" };
+  if (at(result, "success") === true) return { name, outcome: "passed", detail: "" };
+  const severity = (textAt(config, "severity") || textAt(config, "kwargs", "severity")).toLowerCase();
+  // Without a result it did not run, whatever its severity.
+  const isWarning = ["warning", "info"].includes(severity) && at(result, "success") === false;
+  return { name, outcome: isWarning ? "warned" : "failed", detail: rowsIn(at(result, "result", "unexpected_count")) };
+}
+
+/** Said of the expectation, or of each of its metrics. */
+function hasRaised(result: Json): boolean {
+  const info = mapAt(result, "exception_info");
+  return [info, ...Object.values(info)].some((one) => at(one, "raised_exception") === true);
+}

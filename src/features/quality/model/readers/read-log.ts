@@ -1,0 +1,61 @@
+// From a Job's log to its result. Whatever is not a whole result of this very run is trouble.
+
+import { at, type JsonObject } from "../../../../core/json/json.ts";
+import type { Tally, Validation } from "../../../../core/records/quality.ts";
+import { redact } from "../../../../core/secrets/secrets.ts";
+import { mapInSlices } from "../../../../core/async/turns.ts";
+import { dbt } from "./dbt.ts";
+import { documentsIn } from "./documents.ts";
+import { greatExpectations } from "./great-expectations.ts";
+import { type Checked, type Format, formats } from "./report.ts";
+
+export type Result = Pick<Validation, "tally" | "trouble">;
+
+/** The clocks of nodes differ. */
+export const slackMs = 5 * 60_000;
+const mostFindings = 5;
+const longestName = 100;
+
+/** Keys from the beginning, the middle and the end of results. Outside a whole object they are what a cut has left. */
+const ofResult =
+  /"(?:success|expectation_config|evaluated_\w+|validation_results|result_url|metadata|dbt_schema_version|elapsed_time)"\s*:/;
+const notJson = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_expectations|dbt_schema_version)\\"/;
+
+export const noResult = (trouble: string): Result => ({ tally: null, trouble });
+
+/** All results in the log count together, and one of them must have the format. */
+export async function readLog(log: string, format: Format, startedAt: number): Promise<Result> {
+  const { whole, rest, overLimit } = await documentsIn(log);
+  if (overLimit !== null) return noResult(`An object in the log ${overLimit}.`);
+  const read = await mapInSlices(whole, (document) => {
+    const reports = [...greatExpectations(document), ...dbt(document)];
+    return reports.length === 0 && isPiece(document) ? null : reports;
+  });
+  const reports = read.flatMap((one) => one ?? []);
+  if (ofResult.test(rest) || read.includes(null))
+    return noResult("A result in the log is cut off, or other lines stand inside it.");
+  if (!reports.some((one) => one.format === format)) {
+    const how = notJson.test(log) ? " One is there as quoted text or a Python value: print it as plain JSON." : "";
+    return noResult(`The log has no ${formats[format]}.${how}`);
+  }
+  if (reports.some((one) => one.at !== null && one.at < startedAt - slackMs))
+    return noResult("The result is older than its Job: an earlier run has left it behind.");
+  const checks = reports.flatMap((one) => one.checks);
+  const trouble = reports.find((one) => one.trouble !== null)?.trouble ?? null;
+  return checks.length === 0 ? noResult(trouble ?? "The result has no checks.") : { tally: tallyOf(checks), trouble };
+}
+
+/** One entry of a result whose beginning is lost. */
+const isPiece = (document: JsonObject): boolean =>
+  ["expectation_config", "expectation_type", "unique_id"].some((key) => at(document, key) !== undefined) &&
+  ["success", "status"].some((key) => at(document, key) !== undefined);
+
+function tallyOf(checks: readonly Checked[]): Tally {
+  const { passed = [], warned = [], failed = [] } = Object.groupBy(checks, ({ outcome }) => outcome);
+  const findings = [...failed, ...warned].slice(0, mostFindings).map(({ name, outcome, detail }) => {
+    const details = [outcome === "warned" ? "warning" : "", detail].filter((one) => one !== "").join(", ");
+    const shown = redact(name.slice(0, 1_000)).replace(/[\s`\p{C}]+/gu, " ");
+    return `${shown.slice(0, longestName)}${shown.length > longestName ? "…" : ""}${details && ` (${details})`}`;
+  });
+  return { passed: passed.length, warned: warned.length, failed: failed.length, findings };
+}

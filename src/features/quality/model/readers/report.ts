@@ -1,0 +1,39 @@
+// What a reader makes of one tool's result.
+import { type Json, textAt } from "../../../../core/json/json.ts";
+
+/** The values of a dataset's label, and what each is called. */
+export const formats = {
+  "great-expectations": "result of Great Expectations",
+  dbt: "run_results.json of dbt",
+  "dbt-sources": "sources.json of dbt",
+} as const;
+
+export type Format = keyof typeof formats;
+
+export interface Checked {
+  /** From the check's definition, never from what it found. */
+  readonly name: string;
+  readonly outcome: "passed" | "warned" | "failed";
+  /** Such as "3 rows" or "skipped". Our own words and numbers only. */
+  readonly detail: string;
+}
+
+export interface Report {
+  readonly format: Format;
+  readonly checks: readonly Checked[];
+  /** When the tool made it, in ms; null where it does not say. */
+  readonly at: number | null;
+  /** Why its checks are not the whole truth, as a sentence. */
+  readonly trouble: string | null;
+}
+
+export function rowsIn(count: Json | undefined): string {
+  if (typeof count !== "number" || !(count > 0)) return "";
+  return count === 1 ? "1 row" : `${count} rows`;
+}
+
+/** Only with its zone: the bot's own is not the Job's. */
+export function momentAt(value: Json, ...path: readonly string[]): number | null {
+  const text = textAt(value, ...path);
+  return /(?:Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) || null : null;
+}

@@ -1,0 +1,120 @@
+// The answer of `quality`: a table and a plot of the scores, then what is wrong with its way out.
+import { typedName } from "../../../core/kube/kube.ts";
+import { type Button, bold, code, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
+import type { Validation } from "../../../core/records/quality.ts";
+import { age } from "../../../kubernetes/age.ts";
+import { annotationOf, qualityLabel, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
+import type { Found, Standing } from "./find.ts";
+import { hasPassed, percentOf, resultWords } from "./gate.ts";
+import { heldNames } from "./holds.ts";
+import { plotOf } from "./plot.ts";
+
+export interface Shown extends Found {
+  readonly now: number;
+  readonly zone: string;
+  /** One dataset was named, so its history is the table. */
+  readonly isOne: boolean;
+}
+
+const mostGaps = 10;
+const mostRows = 10;
+
+export function render(shown: Shown): Message {
+  const { standings, gaps, isOne, now } = shown;
+  const summary = summaryOf(shown);
+  const closed = standings.filter(({ gate }) => gate.state !== "passed");
+  const isWell = standings.length > 0 && closed.length + gaps.length === 0;
+  const rows = (isOne ? standings : closed).map(detailsOf);
+  const toSee = "To see them, name a namespace: `/ops quality NAMESPACE`";
+  const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
+  const parts: Part[] = [
+    { kind: "heading", icon: isWell ? "ok" : "warn", text: summary },
+    ...gaps.slice(0, mostGaps).map((gap): Part => ({ kind: "small", text: [`Not read: ${gap}`] })),
+    ...(isOne ? [...list, ...historyOf(standings[0]?.ended ?? [], now)] : [...tableOf(standings, now), ...list]),
+  ];
+  if (gaps.length > mostGaps) parts.push({ kind: "small", text: [`${gaps.length - mostGaps} more were not read.`] });
+  if (standings.length + gaps.length === 0)
+    parts.push({
+      kind: "text",
+      text: ["A CronJob is listed once it has a label like ", code(`${qualityLabel}: dbt`), "."],
+    });
+  return message(summary, parts, plotOf(standings, shown));
+}
+
+function summaryOf({ standings, gaps, isOne }: Shown): string {
+  const [first] = standings;
+  if (first === undefined) return gaps.length === 0 ? "No datasets found" : "Data quality: unknown";
+  if (isOne)
+    return `The gate of ${shortName(first.dataset.ref)} is ${first.gate.state === "passed" ? "open" : "closed"}`;
+  const counts = [...Map.groupBy(standings, ({ gate }) => gate.state)].map(
+    ([state, some]) => `${some.length} ${state}`,
+  );
+  return `Data quality${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
+}
+
+/** Four narrow columns fit a phone. */
+function tableOf(standings: readonly Standing[], now: number): readonly Part[] {
+  const rows = standings.map(({ dataset: { ref }, gate, ended }) => [
+    standings.filter((one) => one.dataset.ref.name === ref.name).length > 1
+      ? `${ref.cluster}:${shortName(ref)}`
+      : ref.name,
+    gate.state,
+    `${scoreText(ended[0])} ${trendOf(ended)}`.trim(),
+    ended[0] === undefined ? "-" : ageOf(ended[0], now),
+  ]);
+  return rows.length === 0 ? [] : [{ kind: "table", columns: ["DATASET", "STATE", "SCORE", "AGE"], rows }];
+}
+
+function historyOf(ended: readonly Validation[], now: number): readonly Part[] {
+  const rows = ended
+    .slice(0, mostRows)
+    .map((one, at) => [
+      ageOf(one, now),
+      hasPassed(one) ? "passed" : one.tally === null ? "no result" : "failed",
+      `${scoreText(one)} ${trendOf(ended.slice(at))}`.trim(),
+    ]);
+  return rows.length === 0 ? [] : [{ kind: "table", columns: ["AGE", "RESULT", "SCORE"], rows }];
+}
+
+const ageOf = ({ at }: Validation, now: number): string => age(Math.max(0, now - at));
+const scoreText = (one: Validation | undefined): string => (one?.tally ? `${percentOf(one.tally)}%` : "-");
+
+/** In points, against the last score before it. */
+function trendOf([last, ...earlier]: readonly Validation[]): string {
+  const before = earlier.find(({ tally }) => tally !== null)?.tally;
+  const points = last?.tally && before ? percentOf(last.tally) - percentOf(before) : 0;
+  return points === 0 ? "" : `${points > 0 ? "↑" : "↓"}${Math.abs(points)}`;
+}
+
+function detailsOf(standing: Standing): readonly Piece[] {
+  const { dataset, gate, ended } = standing;
+  const [last] = ended;
+  const result = last === undefined || gate.says === resultWords(last) ? [] : [`Last result: ${resultWords(last)}`];
+  const { findings = [], failed = 0, warned = 0 } = last?.tally ?? {};
+  const others = failed + warned - findings.length;
+  const held = heldNames(dataset).join(", ") || "no CronJob";
+  const quarantine = `By ${quoted(annotationOf(dataset, quarantinedAnnotation))}. It holds ${held}.`;
+  const lines = [
+    gate.state === "quarantined" ? quarantine : gate.says,
+    ...result,
+    ...findings.map((one) => `• ${one}`),
+    ...(others > 0 ? [`and ${others} more`] : []),
+  ];
+  const icon =
+    gate.state === "passed" ? "ok" : gate.state === "running" ? "wait" : gate.state === "failed" ? "stop" : "warn";
+  return [
+    { kind: "text", icon, text: [bold(shortName(dataset.ref)), `: ${gate.state}\n${lines.join("\n")}`] },
+    { kind: "buttons", buttons: buttonsOf(standing) },
+  ];
+}
+
+function buttonsOf({ dataset, gate }: Standing): readonly Button[] {
+  const button = (label: string, verb: string): Button => ({
+    ...{ action: "run-command", label },
+    value: `${verb} ${typedName(dataset.ref)}`,
+  });
+  return [
+    ...(gate.state === "running" ? [] : [button("Validate", "validate")]),
+    gate.state === "quarantined" ? button("Release", "unquarantine") : button("Quarantine", "quarantine"),
+  ];
+}

@@ -1,0 +1,48 @@
+// A result comes from a log. Whoever may not read that log sees no result, nor one that somebody else has read.
+import { shortName } from "./model/dataset.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Validation } from "../../core/records/quality.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { checksPort } from "../checks/port.ts";
+
+/** The policy's word on the log of a Job or a pod; null where it may be read. */
+export type LogRules = (object: ObjectRef) => Refusal | null;
+
+export function logRulesOf(deps: Parameters<typeof checksPort>[0], person: Person): LogRules {
+  return (object) => {
+    const denied = checksPort(deps, person).denies("logs", [{ kind: "object", object }]);
+    if (denied === null) return null;
+    return refuse("denied-by-policy", `Results are read from logs. ${denied}`, "Details: `/ops can-i logs`");
+  };
+}
+
+export async function whyNoLogs(
+  cluster: Cluster,
+  { person, rules, dataset }: { readonly person: Person; readonly rules: LogRules; readonly dataset: ObjectRef },
+  logs: readonly Pick<Validation, "job" | "pod">[],
+): Promise<Refusal | null> {
+  const [jobs, pods] = await Promise.all([
+    cluster.kindOfManifest("batch/v1", "Job"),
+    cluster.kindOfManifest("v1", "Pod"),
+  ]);
+  if (isRefusal(jobs)) return jobs;
+  if (isRefusal(pods)) return pods;
+  for (const { job, pod } of logs) {
+    const named = { ...dataset, uid: "" };
+    const denied =
+      rules({ ...named, kind: jobs, name: job }) ?? (pod === null ? null : rules({ ...named, kind: pods, name: pod }));
+    if (denied !== null) return denied;
+  }
+  const { namespace } = dataset;
+  const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace };
+  const may = await cluster.canI({ kind: "person", person, role: null }, access);
+  if (isRefusal(may)) return may;
+  if (may.allowed) return null;
+  return refuse(
+    "cluster-forbids",
+    `The results of ${shortName(dataset)} are read from logs. ${person.runsAs?.user ?? "You"} may not read logs in ${namespace}.`,
+    `To see who may: \`/ops who-can get pods/log -n ${namespace}\``,
+  );
+}

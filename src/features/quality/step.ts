@@ -1,0 +1,34 @@
+// A runbook's step with a gate waits until that is open. The gate is read again right before the step's request starts.
+import type { Person } from "../../core/person.ts";
+import { datasetIn } from "../../core/records/quality.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import { checksPort } from "../checks/port.ts";
+import { requesterOf } from "../../dispatch/decide/requester.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { approvalOf } from "../runbooks/approval-of.ts";
+import { datasetNamed, readGate } from "./gate.ts";
+
+/** null while it is open; `gate-closed` where waiting may open it. The policy is asked as if the person typed `quality`. */
+export async function whyClosed(deps: Deps, person: Person, dataset: string): Promise<Refusal | null> {
+  const hint = `To see it: \`/ops quality ${dataset}\``;
+  const object = await datasetNamed(deps, dataset);
+  if (isRefusal(object)) return object;
+  const denied = checksPort(deps, person).denies("quality", [{ kind: "object", object }]);
+  if (denied !== null) return refuse("denied-by-policy", denied, "Details: `/ops can-i quality`");
+  const gate = await readGate(deps, person, dataset);
+  if (isRefusal(gate)) return gate;
+  if (gate.state === "passed") return null;
+  const { namespace, name } = datasetIn(dataset);
+  return refuse("gate-closed", `The gate of ${namespace}/${name} is closed. ${gate.says}`, hint);
+}
+
+/** Of a request that is a step of a run; null for any other. */
+export async function whyStepIsGated(deps: Deps, request: Request): Promise<Refusal | null> {
+  const run = request.under?.run === undefined ? null : await deps.store.runs.get(request.under.run);
+  if (run === null) return null;
+  const gate = (await approvalOf(deps.store, run.request)).procedure.steps[run.turn.position]?.gate;
+  if (gate === undefined) return null;
+  const person = await requesterOf(deps, request);
+  return isRefusal(person) ? person : whyClosed(deps, person, gate);
+}

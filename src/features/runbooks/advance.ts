@@ -1,0 +1,129 @@
+// The job of a run: it takes the run as far as it can go now. All that it knows is in the store, so it can die at any await.
+
+import { stepTitle } from "../../changes/procedure.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import type { Job, Tx } from "../../core/ports/store.ts";
+import type { Run } from "../../core/records/run.ts";
+import { activeRunStates, isActive } from "../../core/records/run.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { fill } from "../../core/runbooks/fill.ts";
+import { rememberIn } from "../checks/remember.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { approvalOf } from "./approval-of.ts";
+import { approvalTurn, changeTurn, undoTurn } from "./ask-step.ts";
+import { afterResult, movedTo } from "./course.ts";
+import { requestTurn } from "./follow-step.ts";
+import { confirmTurn, gateTurn, metricTurn, readTurn, waitTurn } from "./pause-turn.ts";
+import { inThreadOf, mainJob, recordOfRun, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
+import type { AtTurn, Move } from "./turn.ts";
+import { isCalledOff, stepFailed, valuesAt } from "./turn.ts";
+
+/** The run's own job comes at least this often, whatever else wakes the run. */
+const lookMs = 30_000;
+/** How long a run waits for another one on its target. */
+const queuedForMs = 6 * 3_600_000;
+
+export async function advanceRun(
+  handling: Handling,
+  job: Job,
+  signal: AbortSignal,
+): Promise<undefined | { readonly againAt: number }> {
+  const { deps } = handling;
+  while (!signal.aborted) {
+    const run = await deps.store.runs.get(runOfJob(job));
+    if (run === null || !isActive(run)) return undefined;
+    const until = deps.sealedBecause() === null ? await move(handling, run) : Infinity;
+    deps.nudge();
+    const now = deps.clock.now();
+    if (until <= now) continue;
+    if (job.id === mainJob(run, now).id) return { againAt: Math.min(until, now + lookMs) };
+    // The run's own job is in time for all that is later.
+    return until < now + lookMs && job.dueAt < run.turn.since + lookMs ? { againAt: until } : undefined;
+  }
+  return { againAt: deps.clock.now() };
+}
+
+/** When there is more to do; 0 for at once. */
+async function move(handling: Handling, run: Run): Promise<number> {
+  const { deps } = handling;
+  const { approved, procedure } = await approvalOf(deps.store, run.request);
+  const now = deps.clock.now();
+  if (run.state === "queued") return deps.store.transact((tx) => leaveQueue(deps, tx, { run, procedure, now }));
+  const { position, name, role } = run.turn;
+  const step = procedure.steps[position];
+  if (step === undefined) throw new Error(`run ${run.id} has no step ${position}`);
+  const moved = await turnOf({ handling, approved, procedure, run, step, now });
+  if (moved.kind === "again") return 0;
+  if (moved.kind === "wait") {
+    const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
+    const next = { ...run, turn, ...(moved.takeover === undefined ? {} : { takeover: moved.takeover }) };
+    const isSame = JSON.stringify(turn) === JSON.stringify(run.turn);
+    return isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? moved.until : 0;
+  }
+  const result = { ...moved.result, position, name, role, says: redact(moved.result.says) };
+  const details = { step: stepTitle(result), says: result.says, ...(result.request && { change: result.request }) };
+  await deps.store.transact(async (tx) => {
+    if ((await tx.runs.get(run.id))?.revision !== run.revision) return;
+    await recordOfRun(deps, tx, run, {
+      code: "run.step",
+      outcome: result.outcome === "done" ? "ok" : "failed",
+      details,
+    });
+    await tx.runs.addResult(run, result);
+    await storeRun(deps, tx, afterResult(procedure, run, result, deps.clock.now()));
+    if (moved.answer !== undefined) await inThreadOf(tx, run, `answer:${position}`, await rememberIn(tx, moved.answer));
+  });
+  return 0;
+}
+
+async function turnOf(at: AtTurn): Promise<Move> {
+  const { handling, run, step } = at;
+  const { work } = step;
+  if (run.turn.request !== undefined) return requestTurn(at, run.turn.request);
+  if (isCalledOff(at)) return stepFailed("The run was stopped.");
+  const gated = step.gate === undefined ? null : await gateTurn(at, step.gate);
+  if (gated !== null) return gated;
+  switch (work.kind) {
+    case "command": {
+      const isRead = handling.deps.verbs.get(work.command.verb)?.kind === "read";
+      return (isRead ? readTurn : changeTurn)(at, fill(work.command, valuesAt(at)));
+    }
+    case "undo-of":
+      return undoTurn(at, work.position);
+    case "wait":
+      return waitTurn(at, run.turn.since + work.forMs);
+    case "until-back":
+      return waitTurn(at, run.backAt ?? 0);
+    case "metric":
+      return metricTurn(at, work);
+    case "confirm":
+      return confirmTurn(at, fill(work.question, valuesAt(at)));
+    case "approval":
+      return approvalTurn(at, work);
+  }
+}
+
+/** Runs on one target go in the order in which they were started. */
+async function leaveQueue(
+  deps: Deps,
+  tx: Tx,
+  { run, procedure, now }: Pick<AtTurn, "run" | "procedure" | "now">,
+): Promise<number> {
+  const active = await tx.runs.list({ states: activeRunStates, limit: 10_000 });
+  const own = active.findIndex(({ id }) => id === run.id);
+  const ahead = active.find((one, at) => at !== own && (at > own || one.state === "running") && sharesTarget(one, run));
+  const deadline = { at: run.startedAt + queuedForMs, next: "Then the run fails." };
+  if (run.trouble !== null || now >= deadline.at) {
+    const says = `${run.trouble?.says ?? `It could not start within ${durationText(queuedForMs)}.`} Nothing was changed.`;
+    await storeRun(deps, tx, { ...run, state: run.trouble?.end ?? "failed", endedAt: now, says });
+    return 0;
+  }
+  if (ahead === undefined) {
+    await storeRun(deps, tx, movedTo(procedure, run, 0, now));
+    return 0;
+  }
+  const says = `It waits for run ${ahead.id}, which works on the same target.`;
+  if (says !== run.turn.says) await storeRun(deps, tx, { ...run, turn: { ...run.turn, says, deadline } });
+  return deadline.at;
+}

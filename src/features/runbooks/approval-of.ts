@@ -1,0 +1,29 @@
+// The request in which a procedure was approved. Plan and votes are fixed once it has started, so a long one is read once.
+
+import type { RequestId } from "../../core/ids.ts";
+import { kept } from "../../core/async/kept.ts";
+import { procedureIn } from "../../core/records/plan.ts";
+import type { Store } from "../../core/ports/store.ts";
+import type { ProcedureChange } from "../../core/records/procedure.ts";
+import type { Request } from "../../core/records/request.ts";
+
+export interface Approval {
+  /** Its state may be old. */
+  readonly approved: Request;
+  readonly procedure: ProcedureChange;
+}
+
+const mostKept = 32;
+const knownOf = kept((_: Store) => new Map<RequestId, Approval>());
+
+export async function approvalOf(store: Store, id: RequestId): Promise<Approval> {
+  const known = knownOf(store);
+  const before = known.get(id);
+  if (before !== undefined) return before;
+  const approved = await store.requests.get(id);
+  const procedure = approved === null ? undefined : procedureIn(approved.plan);
+  if (approved === null || procedure === undefined) throw new Error(`${id} approved no procedure`);
+  if (known.size >= mostKept) known.clear();
+  known.set(id, { approved, procedure });
+  return { approved, procedure };
+}

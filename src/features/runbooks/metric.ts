@@ -1,0 +1,61 @@
+// Whether a step's metric is within its bounds now. What can't be known does not hold.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import type { Person } from "../../core/person.ts";
+import { askerOf } from "../../core/policy/policy.ts";
+import type { GaugeServer } from "../../core/ports/systems.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Pause } from "../../core/runbooks/runbook.ts";
+import { denied } from "../../dispatch/decide/denied.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
+import { inSystem, whereOf } from "../../dispatch/plan/question.ts";
+
+type Metric = Extract<Pause, { kind: "metric" }>;
+
+export interface Reading {
+  readonly holds: boolean;
+  readonly says: string;
+}
+
+/** Refuses what no waiting mends: a wrong query, a missing server, a policy that does not let the person read there. */
+export async function readMetric(deps: Deps, metric: Metric, person: Person): Promise<Reading | Refusal> {
+  const { query, min, max, instance } = metric;
+  const [server, other] = deps.systems.gauges().filter(({ name }) => instance === null || name === instance);
+  if (server === undefined) return noSuchSystem(instance === null ? "prometheus" : `prometheus/${instance}`);
+  if (other !== undefined)
+    return refuse(
+      "bad-argument",
+      `Both ${server.title} and ${other.title} have metrics.`,
+      "The step must name one as its “instance”.",
+    );
+  const now = deps.clock.now();
+  const forbidden = whyNoMetrics(deps, server, { person, query });
+  if (forbidden !== null) return forbidden;
+  const values = await server.gauge.values(query, now);
+  if (isRefusal(values)) return values.code === "bad-argument" ? values : { holds: false, says: values.message };
+  if (values.length === 0) return { holds: false, says: "The query has no data." };
+  const outside = values.find((value) => !(value >= (min ?? -Infinity) && value <= (max ?? Infinity)));
+  const says = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${boundsWords(metric)}.`;
+  return { holds: outside === undefined, says };
+}
+
+/** Asks the policy as if the person typed `metrics`. */
+export function whyNoMetrics(
+  deps: Deps,
+  server: GaugeServer,
+  { person, query }: { readonly person: Person; readonly query: string },
+): Refusal | null {
+  const places = (server.clusters.length === 0 ? [""] : server.clusters).map((cluster) =>
+    inSystem(server.system, { cluster, environment: whereOf(deps).environmentOf(cluster) }),
+  );
+  const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
+  const decision = decidePolicy(deps.policy(), { verb: "metrics", verbKind: "read", who: askerOf(person), ...about });
+  if (decision.kind === "deny") return denied(decision, { verb: "metrics" });
+  return null;
+}
+
+export function boundsWords({ min, max }: Metric): string {
+  return [...(min === null ? [] : [`at least ${min}`]), ...(max === null ? [] : [`at most ${max}`])].join(" and ");
+}

@@ -1,0 +1,76 @@
+// The living message of a run.
+
+import { stepTitle } from "../../../changes/procedure.ts";
+import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
+import { code, message, time } from "../../../core/messages/message.ts";
+import type { Run, RunState } from "../../../core/records/run.ts";
+import { isActive, needsTakeover } from "../../../core/records/run.ts";
+import { visible } from "../../../core/text/visible.ts";
+
+const states = {
+  queued: { icon: "wait", words: "waits for its turn" },
+  running: { icon: "run", words: "is running" },
+  done: { icon: "ok", words: "is done" },
+  failed: { icon: "stop", words: "failed" },
+  stopped: { icon: "undo", words: "was stopped" },
+} as const satisfies Record<RunState, { icon: Icon; words: string }>;
+
+export function runMessage(run: Run): Message {
+  const { id, title, state, recent, requester, startedAt } = run;
+  const lines = recent.map((result) => resultLine({ ...result, says: cut(result.says) }));
+  return message(`${title} ${states[state].words} (run ${id})`, [
+    { kind: "heading", icon: states[state].icon, text: title },
+    ...(isActive(run) ? turnParts(run) : [{ kind: "text", text: [visible(run.says)] } as const]),
+    ...(lines.length === 0 ? [] : [{ kind: "code", text: lines.join("\n") } as const]),
+    { kind: "buttons", buttons: buttonsOf(run) },
+    { kind: "small", text: [`For ${visible(requester.name)} · started `, time(startedAt), " · ", code(id)] },
+  ]);
+}
+
+const cut = (says: string): string => (says.length > 300 ? `${says.slice(0, 300).toWellFormed()}…` : says);
+
+export function resultLine(result: Run["recent"][number]): string {
+  return `${result.outcome === "done" ? "✓" : "✗"} ${stepTitle(result)}: ${visible(result.says)}`;
+}
+
+export function runLine({ id, title, state, startedAt }: Run): Piece {
+  return {
+    kind: "text",
+    icon: states[state].icon,
+    text: [code(id), ` ${visible(title)} ${states[state].words} · `, time(startedAt)],
+  };
+}
+
+function turnParts({ state, turn, total, trouble, backAt }: Run): readonly Part[] {
+  const { position, deadline } = turn;
+  const label = turn.role === "step" ? `done. Step ${position + 1}: ${stepTitle(turn)}` : stepTitle(turn);
+  const parts: Part[] = [];
+  if (trouble !== null) parts.push({ kind: "text", icon: "warn", text: [visible(trouble.says)] });
+  if (state === "running") parts.push({ kind: "progress", done: Math.min(position, total), total, label });
+  parts.push({ kind: "text", text: [visible(turn.says)] });
+  if (deadline !== undefined)
+    parts.push({ kind: "small", text: ["Deadline: ", time(deadline.at), ` ${deadline.next}`] });
+  if (backAt !== null) parts.push({ kind: "small", text: ["It goes back ", time(backAt)] });
+  return parts;
+}
+
+function buttonsOf(run: Run): readonly Button[] {
+  const { id, turn, trouble } = run;
+  const action = "run-command";
+  const buttons: Button[] = [];
+  if (isActive(run) && turn.confirmedBy === null)
+    buttons.push({ action, label: "Confirm", style: "primary", value: `confirm ${id} --step ${turn.position + 1}` });
+  if (needsTakeover(run)) buttons.push(takeoverButton(run));
+  if (isActive(run) && trouble === null && turn.role === "step")
+    buttons.push({ action, label: "Stop and undo", style: "danger", value: `stop run ${id}` });
+  return [...buttons, { action, label: "All steps and output", value: `runs ${id}` }];
+}
+
+export function takeoverButton({ id, turn }: Run): Button {
+  return {
+    action: "run-command",
+    label: "Take over",
+    style: "primary",
+    value: `confirm ${id} --step ${turn.position + 1}`,
+  };
+}

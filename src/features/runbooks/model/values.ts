@@ -1,0 +1,65 @@
+// What was given for a runbook's parameters → the values of a run.
+import { nearest } from "../../../core/text/nearest.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
+import { canonicalValue, whyWrong } from "../../../core/runbooks/parameter.ts";
+
+type Declared = Pick<Runbook, "name" | "parameters">;
+type Given = ReadonlyMap<string, string>;
+
+/** A value for every parameter. `missing-argument` means that all that was given is right: a form can ask for the rest. */
+export function readValues(
+  runbook: Declared,
+  typed: Readonly<Record<string, string>>,
+): Record<string, string> | Refusal {
+  const given: Given = new Map(Object.entries(typed));
+  const stranger = [...given.keys()].find((key) => !runbook.parameters.some(({ name }) => name === key));
+  if (stranger !== undefined) return unknownKey(runbook, given, stranger);
+  const values: Record<string, string> = {};
+  for (const parameter of runbook.parameters) {
+    const text = given.get(parameter.name) ?? parameter.default?.toString();
+    if (text === undefined) continue;
+    const why = whyWrong(parameter, text);
+    if (why !== null)
+      return refuse("bad-argument", `${parameter.name} can't be “${shown(text)}”. It ${why}.`, hint(runbook, given));
+    values[parameter.name] = canonicalValue(parameter, text);
+  }
+  const missing = runbook.parameters.map(({ name }) => name).filter((name) => !Object.hasOwn(values, name));
+  if (missing.length === 0) return values;
+  const says = `Runbook ${runbook.name} needs a value for ${missing.join(", ")}.`;
+  return refuse("missing-argument", says, hint(runbook, given));
+}
+
+function unknownKey(runbook: Declared, given: Given, key: string): Refusal {
+  const names = runbook.parameters.map(({ name }) => name);
+  const says = `Runbook ${runbook.name} has no parameter “${shown(key)}”.`;
+  const [near] = nearest(key, names, 1);
+  if (near === undefined)
+    return refuse("bad-argument", says, `It takes ${names.join(", ") || "none"}. ${hint(runbook, given)}`);
+  const meant = new Map([[near, given.get(key) ?? ""], ...given]);
+  return refuse("bad-argument", says, `Did you mean ${near}? ${hint(runbook, meant)}`);
+}
+
+/** The whole command: with what was right, and an example for what was wrong or missing. */
+function hint({ name, parameters }: Declared, given: Given): string {
+  const pairs = parameters.flatMap((parameter) => {
+    const text = given.get(parameter.name);
+    if (text === undefined && parameter.default !== undefined) return [];
+    const isKept = text !== undefined && !text.includes("`") && whyWrong(parameter, text) === null;
+    const value = isKept ? canonicalValue(parameter, text) : example(parameter, text ?? "");
+    return [`${parameter.name}=${/[\s']/.test(value) ? `"${value}"` : value}`];
+  });
+  return `For example: \`/ops run ${[name, ...pairs].join(" ")}\``;
+}
+
+function example(parameter: Parameter, typed: string): string {
+  const choices = parameter.enum?.map(String) ?? [];
+  const usual = parameter.type === "string" ? [] : [1, parameter.minimum, parameter.maximum, false];
+  const all = [...nearest(typed, choices, 1), parameter.default, ...choices, ...usual];
+  return String(all.find((one) => one !== undefined && whyWrong(parameter, String(one)) === null) ?? "VALUE");
+}
+
+function shown(text: string): string {
+  const short = text.length > 80 ? `${text.slice(0, 79)}…` : text;
+  return short.replace(/\p{C}/gu, (char) => `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`);
+}

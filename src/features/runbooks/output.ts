@@ -1,0 +1,87 @@
+// What a step's Job wrote: kept after its pod is gone, and shown to whoever may read logs there.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import { isJobKind } from "./model/step-verbs.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import { askerOf } from "../../core/policy/policy.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Output, StepResult } from "../../core/records/run.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { withoutColours } from "../../core/text/without-colours.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { AtTurn } from "./turn.ts";
+import { personAtTurn } from "./turn.ts";
+
+const kept = { tailLines: 100, limitBytes: 16_000 };
+
+/** null where the step ran no Job, or the policy does not let the requester read logs there. */
+export async function outputOf(at: AtTurn, plan: Plan): Promise<Output | null> {
+  const { deps } = at.handling;
+  const job = objectChanges(plan.changes).find(
+    (one) => one.operation === "create" && isJobKind(one.object.kind),
+  )?.object;
+  if (job === undefined) return null;
+  const place = { cluster: job.cluster, namespace: job.namespace ?? "" };
+  const person = await personAtTurn(at);
+  if (isRefusal(person) || !policyLets(deps, person, place)) return null;
+  const cluster = clusterOf(deps.clusters.as({ kind: "person", person, role: null }), job.cluster);
+  const text = isRefusal(cluster) ? cluster : await newestLog(cluster, place.namespace, job.name);
+  return { ...place, text: isRefusal(text) ? `(The log was not kept: ${text.message})` : redact(withoutColours(text)) };
+}
+
+async function newestLog(cluster: Cluster, namespace: string, job: string): Promise<string | Refusal> {
+  const kind = await cluster.kindOfManifest("v1", "Pod");
+  const pods = isRefusal(kind)
+    ? kind
+    : await cluster.list({ kind, namespace, labelSelector: `job-name=${job}`, limit: 50 });
+  if (isRefusal(pods)) return pods;
+  const created = (pod: KubeObject): string => textAt(pod, "metadata", "creationTimestamp");
+  const [pod] = pods.items.toSorted((a, b) => created(b).localeCompare(created(a)));
+  if (pod === undefined) return "(The log was not kept: the Job has no pod left.)";
+  const container = textAt(pod, "spec", "containers", 0, "name");
+  const log = await cluster.logs({
+    namespace,
+    pod: textAt(pod, "metadata", "name"),
+    container,
+    previous: false,
+    ...kept,
+  });
+  return isRefusal(log) ? log : log.text;
+}
+
+function policyLets(deps: Deps, person: Person, { cluster, namespace }: Omit<Output, "text">): boolean {
+  const places = placesOf(deps.clusters, { kind: "namespace", cluster, namespace });
+  const about = { args: {}, places, risks: [], dryRun: false, now: deps.clock.now() };
+  return (
+    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: askerOf(person), ...about }).kind === "allow"
+  );
+}
+
+async function maySee(deps: Deps, person: Person, output: Output): Promise<boolean> {
+  if (!policyLets(deps, person, output)) return false;
+  const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace: output.namespace };
+  const answer = await deps.clusters.get(output.cluster)?.canI({ kind: "person", person, role: null }, access);
+  return answer !== undefined && !isRefusal(answer) && answer.allowed;
+}
+
+export async function resultsFor(deps: Deps, run: string, person: Person): Promise<readonly StepResult[]> {
+  const asked = new Map<string, Promise<boolean>>();
+  return severalAtOnce(await deps.store.runs.results(run), 4, async (result) => {
+    const { output } = result;
+    if (output === undefined) return result;
+    const place = `${output.cluster}:${output.namespace}`;
+    if (!asked.has(place)) asked.set(place, maySee(deps, person, output));
+    return (await asked.get(place))
+      ? result
+      : { ...result, output: { ...output, text: `(You can't read logs in ${place}.)` } };
+  });
+}

@@ -1,0 +1,109 @@
+// One command of a procedure, planned as the world is now; and what such a plan reaches.
+
+import { verbOf } from "./model/step-verbs.ts";
+import type { Asking } from "../../core/verbs/action.ts";
+import { digestOfText, shortDigest } from "../../core/json/digest.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
+import { effectChanges, objectChanges } from "../../core/records/plan.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import type { Command } from "../../core/records/procedure.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Executing } from "../../dispatch/execute/executing.ts";
+import type { Invoked } from "../../dispatch/parse/invoke.ts";
+import { invoke } from "../../dispatch/parse/invoke.ts";
+import { isBuiltInKind } from "../../dispatch/parse/kind-words.ts";
+import { readTarget } from "../../dispatch/parse/target.ts";
+import type { Preparing } from "../../dispatch/plan/prepare.ts";
+import { prepare } from "../../dispatch/plan/prepare.ts";
+
+export type Planner = Pick<Executing, "deps" | "portsFor">;
+
+export interface StepInvoked {
+  readonly invoked: Invoked;
+  readonly ports: Ports;
+}
+
+export async function invokeStep(
+  { deps, portsFor }: Planner,
+  command: Command,
+  asking: Asking,
+): Promise<StepInvoked | Refusal> {
+  const { verb, cluster, namespace } = command;
+  const action = verbOf(deps.verbs, verb);
+  if (action === undefined)
+    return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "List of commands: `/ops help`");
+  const said = { now: asking.requestedAt, zone: asking.person.zone, cluster, namespace };
+  const typed = action.settle?.(command.typed, said) ?? command.typed;
+  if (isRefusal(typed)) return typed;
+  const ports = portsFor(asking.person, action);
+  // A channel's namespace is only a first guess; a step's is where its target must be, unless that names its own.
+  const isPlaced = Object.entries(typed).some(
+    ([key, text]) => action.params[key]?.place === "target" && hasPlace(text),
+  );
+  const parsed = {
+    action,
+    typed,
+    reason: null,
+    dryRun: false,
+    share: false,
+    cluster,
+    namespace: isPlaced ? null : namespace,
+  };
+  const invoked = await invoke(ports.clusters, parsed, { objects: [], cluster, namespace });
+  return isRefusal(invoked) ? invoked : { invoked, ports };
+}
+
+function hasPlace(target: string): boolean {
+  const parts = readTarget(target, isBuiltInKind);
+  return !isRefusal(parts) && (parts.namespace !== null || parts.name === null);
+}
+
+export async function planStep(
+  deps: Deps,
+  { invoked: { action, args }, ports }: StepInvoked,
+  { asking, digestKey }: Pick<Preparing, "asking" | "digestKey">,
+): Promise<Plan | Refusal> {
+  const plan = await prepare(deps, ports, { action, args, asking, digestKey });
+  if (isRefusal(plan) || plan.followUp === null) return plan;
+  return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
+}
+
+/** Its targets by their full names: at its turn nothing is guessed a second time. */
+export function withExactTargets(command: Command, { invocation, targets }: Invoked): Command {
+  const exact = Object.entries(invocation.args).filter(([key]) => Object.hasOwn(targets, key));
+  return { ...command, typed: { ...command.typed, ...Object.fromEntries(exact) } };
+}
+
+export function targetObjects({ targets }: Invoked): readonly ObjectRef[] {
+  return Object.values(targets).flatMap((target) => (target.kind === "object" ? [target.object] : []));
+}
+
+/** The targets; without any, whatever is changed. What does not exist yet has no uid, so its cluster's stands for it. */
+export async function reachOf(
+  { invoked, ports }: StepInvoked,
+  changes: readonly PlannedChange[],
+): Promise<readonly string[] | Refusal> {
+  const targets = targetObjects(invoked);
+  const reach = effectChanges(changes).map(
+    ({ system, identity = "" }) => `${system} (${shortDigest(digestOfText(identity))})`,
+  );
+  // It names the commit of a workflow, so a branch that has moved needs new approvals.
+  reach.push(...effectChanges(changes).flatMap(({ foundBy }) => foundBy ?? []));
+  const release = releaseIn(changes);
+  if (release !== undefined) {
+    const uid = (await ports.clusters.get(release.cluster)?.identity()) ?? "";
+    if (isRefusal(uid)) return uid;
+    reach.push(`Helm release ${release.namespace}/${release.name} on ${release.cluster} (uid ${uid})`);
+  }
+  for (const object of targets.length > 0 ? targets : objectChanges(changes).map((change) => change.object)) {
+    const uid = object.uid || ((await ports.clusters.get(object.cluster)?.identity()) ?? "");
+    if (isRefusal(uid)) return uid;
+    reach.push(`${object.uid === "" ? `new objects on ${object.cluster}` : fullName(object)} (uid ${uid})`);
+  }
+  return [...new Set(reach)].sort();
+}

@@ -1,0 +1,33 @@
+// What verbs may ask of runbooks, runs and schedules, made of dispatch's own parts.
+
+import type { Procedures } from "../../core/ports/procedures.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { resultsFor } from "./output.ts";
+import type { Planner } from "./plan-step.ts";
+import { rehearseCommands, rehearseRunbook, rehearseSchedule } from "./rehearse-whole.ts";
+import { confirmRun, stopRun, takeBackSchedule } from "./steer.ts";
+
+export function proceduresPort(planner: Planner): Procedures {
+  const { deps } = planner;
+  return {
+    runbooks: () => deps.inForce().runbooks,
+    calendars: () => deps.policy().calendars ?? [],
+    rehearse: (runbook, values, asking) => rehearseRunbook(planner, { runbook, values }, asking),
+    rehearseCommands: (title, steps, asking) => rehearseCommands(planner, { title, steps }, asking),
+    rehearseSchedule: (repeat, asking) => rehearseSchedule(planner, repeat, asking),
+    runs: deps.store.runs,
+    results: (run, person) => resultsFor(deps, run, person),
+    schedules: deps.store.schedules,
+    confirm: (id, by, step) => steer(deps, (tx) => confirmRun(deps, tx, { id, by, step })),
+    stop: (id, by) => steer(deps, (tx) => stopRun(deps, tx, { id, by })),
+    unschedule: (id, by) => steer(deps, (tx) => takeBackSchedule(deps, tx, { id, by })),
+  };
+}
+
+async function steer<T>(deps: Deps, work: (tx: Tx) => Promise<T>): Promise<T | Refusal> {
+  const done = deps.recordSealedBecause() ?? (await deps.store.transact(work));
+  deps.nudge();
+  return done;
+}

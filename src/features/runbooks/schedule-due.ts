@@ -1,0 +1,128 @@
+// The job of a schedule: at each of its times it starts a run or says why not, and moves on in the same transaction.
+
+import { haltedNow } from "../../approvals/lifecycle/words.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { askerOf } from "../../core/policy/policy.ts";
+import type { Job } from "../../core/ports/store.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Schedule } from "../../core/records/run.ts";
+import { isActive } from "../../core/records/run.ts";
+import type { Timing } from "../../core/time/timing.ts";
+import { momentText } from "../../core/time/zone.ts";
+import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
+import { decideNow } from "../../dispatch/decide/decide-now.ts";
+import { denied } from "../../dispatch/decide/denied.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { isPassing } from "../../dispatch/execute/execute.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { stepQuestions } from "../../dispatch/plan/step-questions.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { agentsHalted, haltNow } from "../../dispatch/request/on-hold.ts";
+import type { Approval } from "./approval-of.ts";
+import { approvalOf } from "./approval-of.ts";
+import { beginRun } from "./store-run.ts";
+import { endSchedule, nextOrEnd, tellOfSchedule } from "./store-schedule.ts";
+import { personAtTurn } from "./turn.ts";
+
+/** A restart or a busy minute is no outage. */
+const lateMs = 5 * 60_000;
+const retryMs = 5_000;
+const dayMs = 86_400_000;
+
+export async function scheduleDue(
+  handling: Handling,
+  { request: id }: Job,
+): Promise<undefined | { readonly againAt: number }> {
+  const { deps } = handling;
+  const schedule = await deps.store.schedules.get(id);
+  if (schedule === null || schedule.nextAt === null) return undefined;
+  const { nextAt, endsAt, timing } = schedule;
+  const now = deps.clock.now();
+  if (now < nextAt) return { againAt: nextAt };
+  if (deps.sealedBecause() !== null) return { againAt: now + retryMs };
+  const approval = await approvalOf(deps.store, id);
+  const due = latestTime(timing, nextAt, now);
+  const why =
+    now >= endsAt
+      ? null
+      : (whyNotThen(deps, schedule, { due, now }) ?? (await whyNotNow(handling, schedule, approval)));
+  if (isRefusal(why) && now - due <= lateMs - retryMs) return { againAt: now + retryMs };
+  const againAt = nextOrEnd(schedule, now);
+  await deps.store.transact(async (tx) => {
+    if ((await tx.schedules.get(id))?.nextAt !== nextAt) return;
+    if (now >= endsAt) return endSchedule(deps, tx, schedule, { says: "Its end date has come.", by: null });
+    const skip = (at: number, says: string): Promise<void> => {
+      const event = plainEvent("schedule.skipped", { actor: null, details: { due: at, says } });
+      return tellOfSchedule(
+        deps,
+        tx,
+        { ...schedule, nextAt: at },
+        { event, says: `skipped ${momentText(at, timing.zone)}. ${says}` },
+      );
+    };
+    if (due > nextAt)
+      await skip(nextAt, `The bot missed every time from then to before ${momentText(due, timing.zone)}.`);
+    const count = schedule.count + (why === null ? 1 : 0);
+    await tx.schedules.put({ ...schedule, count, nextAt: againAt });
+    if (why !== null) return skip(due, isRefusal(why) ? why.message : why);
+    await beginRun(deps, tx, { ...approval, id: `${id}-${count}`, backAt: backAt(timing, due) });
+  });
+  deps.nudge();
+  return { againAt };
+}
+
+/** Of a long outage only the last day is gone through. */
+function latestTime(timing: Timing, first: number, now: number): number {
+  const recent = nextTime(timing, Math.max(first, now - dayMs)) ?? Infinity;
+  let latest = recent <= now ? recent : first;
+  for (let next = nextTime(timing, latest); next !== null && next <= now; next = nextTime(timing, next)) latest = next;
+  return latest;
+}
+
+function whyNotThen(
+  deps: Deps,
+  { timing, missed, except }: Schedule,
+  { due, now }: { due: number; now: number },
+): string | null {
+  const isMissed = (missed === "skip" && now - due > lateMs) || now >= (backAt(timing, due) ?? Infinity);
+  if (isMissed) return `The bot could not act until ${durationText(now - due)} later.`;
+  if (except === null) return null;
+  const calendar = deps.policy().calendars?.find(({ name }) => name === except);
+  if (calendar === undefined) return `The calendar ${except} no longer exists.`;
+  return isDayOf(calendar, due) || isDayOf(calendar, now) ? `The day is in the calendar ${except}.` : null;
+}
+
+/** No run begins of which a later step is known to be refused. A refusal: it can't be known just now. */
+async function whyNotNow(
+  handling: Handling,
+  { id, count }: Schedule,
+  approval: Approval,
+): Promise<string | null | Refusal> {
+  const { deps } = handling;
+  const { approved, procedure } = approval;
+  const { runbook } = procedure;
+  if (runbook !== null && !deps.inForce().runbooks.some(({ digest }) => digest === runbook.digest))
+    return `The runbook ${runbook.name} is no longer the one that was approved. To ask again: /ops reschedule ${id}`;
+  const before = await deps.store.runs.get(`${id}-${count}`);
+  if (before !== null && isActive(before)) return `Its run ${before.id} has not ended.`;
+  const steps = stepQuestions({ ...procedure, repeat: null });
+  if (steps.some(({ verbKind }) => verbKind === "change") && (await haltNow(deps)) !== null)
+    return haltedNow("halted").message;
+  if (approved.requester.agent !== undefined && (await agentsHalted(deps.store)) !== null)
+    return haltedNow("agents-halted").message;
+  const person = await personAtTurn({ handling, ...approval });
+  if (isRefusal(person)) return isPassing(person) ? person : person.message;
+  for (const step of steps) {
+    const decision = await decideNow(deps, {
+      ...step,
+      who: askerOf(person),
+      now: deps.clock.now(),
+      dryRun: false,
+      reason: approved.reason,
+    });
+    if (isRefusal(decision)) return decision;
+    if (decision.kind === "deny") return denied(decision, { verb: step.verb }).message;
+  }
+  return null;
+}

@@ -1,0 +1,55 @@
+// An approved runbook or schedule begins, in one transaction with the record of that; its request then follows it.
+
+import { changeView } from "../../changes/view.ts";
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { ProcedureChange } from "../../core/records/procedure.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Request, StepRecord } from "../../core/records/request.ts";
+import { isActive } from "../../core/records/run.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { beginRun } from "./store-run.ts";
+import { beginSchedule } from "./store-schedule.ts";
+import { transition } from "../../dispatch/request/transition.ts";
+import type { CutShort, Executing, One } from "../../dispatch/execute/executing.ts";
+import { lostOrHalted } from "../../dispatch/execute/step.ts";
+
+type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+
+export async function startProcedure(
+  { deps }: Executing,
+  approved: Request,
+  one: One<ProcedureChange>,
+): Promise<Stepped> {
+  const { index, change: procedure, holder } = one;
+  const { title, repeat } = procedure;
+  const object = changeView(procedure).name;
+  const step: StepRecord = { index, object, state: "written", says: "started", resourceVersion: null, auditId: null };
+  const also = async (tx: Tx): Promise<Refusal | null> => {
+    if (repeat !== null) return beginSchedule(deps, tx, approved, { title, repeat });
+    await beginRun(deps, tx, { id: approved.id, backAt: null, approved, procedure });
+    return null;
+  };
+  const begun = await transition(deps, approved.id, { kind: "step-recorded", ...holder, step }, { also });
+  if (!isRefusal(begun)) return { kind: "stepped", request: begun };
+  if (begun.code !== "no-such-schedule") return lostOrHalted(begun);
+  return { kind: "stopped", outcome: "failed", says: `${begun.message} Nothing was changed.` };
+}
+
+const lookMs = 500;
+
+export async function followProcedure(
+  { store, clock }: Deps,
+  { id }: Request,
+  signal: AbortSignal,
+): Promise<GoalOutcome> {
+  if ((await store.schedules.get(id)) !== null)
+    return { kind: "reached", says: `It is scheduled. To end it: \`/ops unschedule ${id}\`` };
+  while (!signal.aborted) {
+    const run = await store.runs.get(id);
+    if (run !== null && !isActive(run)) return { kind: run.state === "done" ? "reached" : "failed", says: run.says };
+    await clock.wait(lookMs, signal);
+  }
+  return { kind: "aborted", says: `The run goes on: \`/ops runs ${id}\`` };
+}

@@ -1,0 +1,136 @@
+// A runbook with its parameters filled in, as one list of steps through which a run only moves forward.
+
+import { stepTitle } from "../../changes/procedure.ts";
+import { createStep } from "./model/step-verbs.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import type { Command, Step, Work } from "../../core/records/procedure.ts";
+import { runLabel } from "../../core/records/procedure.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
+import { fill } from "../../core/runbooks/fill.ts";
+import type { Verbs } from "../../dispatch/parse/parse.ts";
+import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { boundsWords } from "./metric.ts";
+
+interface Filling {
+  readonly runbook: Runbook;
+  readonly values: Readonly<Record<string, string>>;
+  readonly verbs: Verbs;
+}
+
+export function stepsOf(filling: Filling): readonly Step[] | Refusal {
+  const { runbook } = filling;
+  const declared: readonly (RunbookStep & Pick<Step, "role" | "of">)[] = [
+    ...runbook.steps.map((step) => ({ ...step, role: "step" as const })),
+    ...runbook.steps
+      // What takes a step back must not wait for the gate that may have closed.
+      .flatMap(({ gate: _, ...step }, of) =>
+        step.undo === null ? [] : [{ ...step, task: step.undo, role: "undo" as const, of }],
+      )
+      .reverse(),
+    ...runbook.finally.map((step) => ({ ...step, role: "finally" as const })),
+  ];
+  const positions = new Map(declared.flatMap(({ name, role }, at) => (role === "undo" ? [] : [[name, at] as const])));
+  const steps: Step[] = [];
+  for (const { task, undo: _, permit, ...step } of declared) {
+    const made = workOf(task, { ...filling, positions, position: steps.length, timeoutMs: step.timeoutMs });
+    if (isRefusal(made)) return ofStep(step, made);
+    steps.push({ ...step, ...made, says: withGate(made, step.gate), risks: permit });
+  }
+  return steps;
+}
+
+export function ofStep(step: Pick<Step, "name" | "role">, { code, message, hint }: Refusal): Refusal {
+  // A parameter that is missing opens the form; what a step lacks is its author's to mend.
+  return refuse(code === "missing-argument" ? "bad-argument" : code, `Step “${stepTitle(step)}”: ${message}`, hint);
+}
+
+interface Here extends Filling {
+  readonly positions: ReadonlyMap<string, number>;
+  readonly position: number;
+  readonly timeoutMs: number;
+}
+
+type Made = Pick<Step, "work" | "says">;
+
+function workOf(declared: Task, here: Here): Made | Refusal {
+  const { values, runbook } = here;
+  const place = fill({ cluster: runbook.cluster, namespace: runbook.namespace }, values);
+  const command = (verb: string, typed: Command["typed"]): Work => ({
+    kind: "command",
+    command: { verb, typed, ...place },
+  });
+  if (declared.kind === "command") return typedWork(declared, here, place);
+  const task = fill(declared, values);
+  switch (task.kind) {
+    case "create": {
+      const object = completed(task.object, here);
+      const says = `create ${textAt(object, "kind")} ${textAt(object, "metadata", "name").replace("{{run}}", "RUN")}`;
+      return { work: command(createStep.name, { manifest: JSON.stringify(object) }), says };
+    }
+    case "http": {
+      const { method, path, endpoint: instance, body } = task;
+      const sent = body === null ? {} : { body: JSON.stringify(body) };
+      const says = `call ${instance}: ${[method, path, ...Object.values(sent)].join(" ")}`;
+      return { work: command("call", { method, path, instance, ...sent }), says };
+    }
+    case "undo-of":
+      return {
+        work: { kind: "undo-of", position: here.positions.get(task.step) ?? -1 },
+        says: `take “${task.step}” back`,
+      };
+    default:
+      return { work: task, says: pauseWords(task) };
+  }
+}
+
+/** Parsed before it is filled in, so that no value becomes a flag or another word. */
+function typedWork(
+  { command: text, manifest }: Extract<Task, { kind: "command" }>,
+  { verbs, values }: Here,
+  place: Pick<Command, "cluster" | "namespace">,
+): Made | Refusal {
+  const parsed = stepCommand(text, verbs);
+  if (isRefusal(parsed)) return parsed;
+  const said = fill({ typed: { ...parsed.typed }, cluster: parsed.cluster, namespace: parsed.namespace }, values);
+  // A freeze names its place in its own words.
+  const usual = parsed.action.name === "freeze" ? said : place;
+  const command = {
+    verb: parsed.action.name,
+    typed: { ...said.typed, ...(manifest === null ? {} : { manifest: JSON.stringify(fill(manifest, values)) }) },
+    cluster: said.cluster ?? usual.cluster,
+    namespace: said.namespace ?? usual.namespace,
+  };
+  return { work: { kind: "command", command }, says: fill(text, values) };
+}
+
+/** A Job gets the step's deadline, so that the cluster ends it also while the bot is down. */
+function completed(object: JsonObject, { runbook, position, timeoutMs }: Here): JsonObject {
+  const labels = { ...mapAt(object, "metadata", "labels"), [runLabel]: "{{run}}" };
+  const metadata = { name: `${runbook.name}-{{run}}-s${position + 1}`, ...mapAt(object, "metadata"), labels };
+  if (object.kind !== "Job" || object.apiVersion !== "batch/v1") return { ...object, metadata };
+  const seconds = timeoutMs / 1_000;
+  const activeDeadlineSeconds = Math.min(seconds, numberAt(object, seconds, "spec", "activeDeadlineSeconds"));
+  return { ...object, metadata, spec: { backoffLimit: 0, ...mapAt(object, "spec"), activeDeadlineSeconds } };
+}
+
+function withGate({ work, says }: Made, gate: string | undefined): string {
+  if (gate === undefined) return says;
+  return `${work.kind === "wait" ? "wait until" : `${says}, once`} the gate of ${gate} is open`;
+}
+
+function pauseWords(pause: Pause): string {
+  switch (pause.kind) {
+    case "wait":
+      return `wait ${durationText(pause.forMs)}`;
+    case "confirm":
+      return `ask “${pause.question}”`;
+    case "approval":
+      return `wait for ${pause.count} ${pause.count === 1 ? "approval" : "approvals"} from ${pause.from.join(" or ")}`;
+    case "metric":
+      return `${pause.query} must be ${boundsWords(pause)}${pause.forMs > 0 ? ` for ${durationText(pause.forMs)}` : ""}`;
+  }
+}

@@ -1,0 +1,142 @@
+// A run is stored with its message, its records and its jobs: all of them or none.
+
+import { runMessage } from "./model/run-message.ts";
+import type { AuditCode } from "../../core/records/audit.ts";
+import { canonicalJson, digestOf, shortDigest } from "../../core/json/digest.ts";
+import type { Message } from "../../core/messages/message.ts";
+import { message, person } from "../../core/messages/message.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
+import type { Job, Tx } from "../../core/ports/store.ts";
+import type { ProcedureChange } from "../../core/records/procedure.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Run } from "../../core/records/run.ts";
+import { isActive, needsTakeover } from "../../core/records/run.ts";
+import { visible } from "../../core/text/visible.ts";
+import { append } from "../../dispatch/append.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Recorded } from "../../dispatch/record.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { callForTakeover, notifyOfFailedCleanup } from "./takeover-call.ts";
+
+type Storing = Pick<Deps, "clock" | "channels">;
+
+export const runKey = ({ id }: Pick<Run, "id">): string => `run:${id}`;
+
+/** The job that stays for as long as the run does. */
+export const mainJob = (run: Pick<Run, "id" | "request">, dueAt: number): Job => ({
+  id: runKey(run),
+  kind: "run",
+  request: run.request,
+  dueAt,
+});
+
+/** A job of its own for each cause: one that is put while its like is in hand would be lost. */
+export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: number): Job {
+  return { ...mainJob(run, now), id: `${runKey(run)}:${cause}` };
+}
+
+export const runOfJob = ({ id }: Job): string => id.split(":")[1] ?? "";
+
+/** `next` has the revision that it was made from. False, and nothing is stored, where somebody else came first. */
+export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolean> {
+  const before = await tx.runs.get(next.id);
+  if ((before?.revision ?? 0) !== next.revision) return false;
+  await tx.runs.put({ ...next, revision: next.revision + 1 });
+  const to = { channelId: next.channelId, thread: null };
+  await tx.outbox.put({
+    key: runKey(next),
+    living: true,
+    to,
+    message: runMessage(next),
+    request: next.request,
+    lane: "card",
+  });
+  // An edit of a message notifies nobody.
+  if (next.turn.confirmedBy === null && before?.turn.confirmedBy !== null)
+    await tx.outbox.put({
+      ...threadMessage(next, `asks:${next.turn.position}`, notice(next, `please confirm: ${next.turn.says}`)),
+      notifyApprovers: true,
+    });
+  if (needsTakeover(next) && before?.turn.needsTakeover !== true) await callForTakeover(deps, tx, next);
+  if (!isActive(next)) await afterEnd(deps, tx, next);
+  return true;
+}
+
+async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
+  const { state, says } = run;
+  await recordOfRun(deps, tx, run, {
+    code: "run.ended",
+    outcome: state === "done" ? "ok" : "failed",
+    details: { state, says },
+  });
+  // Of a run that somebody typed, its request tells them.
+  if (state === "failed" && run.id !== run.request)
+    await tx.outbox.put({ ...threadMessage(run, "end", notice(run, says)), notifyApprovers: true });
+  if (state === "failed" && run.takeover !== undefined) await notifyOfFailedCleanup(deps, tx, run);
+  for (const waiting of await tx.runs.list({ states: ["queued"], limit: 100 }))
+    if (sharesTarget(waiting, run)) await tx.jobs.put(wakeJob(waiting, run.id, deps.clock.now()));
+}
+
+export const sharesTarget = (one: Run, other: Run): boolean => one.keys.some((key) => other.keys.includes(key));
+
+export function notice({ requester, title }: Pick<Run, "requester" | "title">, says: string): Message {
+  return message(`${title}: ${says}`, [
+    { kind: "text", icon: "info", text: [person(requester.userId), ` ${visible(says)}`] },
+  ]);
+}
+
+export function inThreadOf(tx: Tx, run: Run, name: string, said: Message): Promise<void> {
+  return tx.outbox.put(threadMessage(run, name, said));
+}
+
+function threadMessage(run: Run, name: string, said: Message): OutboxMessage {
+  const to = { channelId: run.channelId, thread: { key: runKey(run) } };
+  return { key: `${runKey(run)}:${name}`, living: false, to, message: said, request: run.request, lane: "story" };
+}
+
+type OfRun = Partial<Recorded> & { readonly code: AuditCode };
+
+export async function recordOfRun(deps: Storing, tx: Tx, run: Run, { code, details, ...more }: OfRun): Promise<void> {
+  const event = plainEvent(code, { actor: null, ...more, details: { run: run.id, ...details } });
+  await append(tx, { ...event, request: run.request }, deps.channels.audit);
+}
+
+export interface Beginning extends Pick<Run, "id" | "backAt"> {
+  readonly approved: Request;
+  readonly procedure: ProcedureChange;
+}
+
+export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, procedure }: Beginning): Promise<void> {
+  const now = deps.clock.now();
+  const { title, steps, account, runbook, values } = procedure;
+  const run: Run = {
+    ...{
+      id,
+      backAt,
+      title,
+      request: approved.id,
+      requester: approved.requester,
+      channelId: approved.askedIn.channelId,
+    },
+    ...{ revision: 0, state: "queued", startedAt: now, endedAt: null, keys: keysOf(procedure) },
+    total: steps.filter(({ role }) => role === "step").length,
+    turn: { position: 0, name: "", role: "step", says: "It starts now.", since: now, tries: 0 },
+    ...{ trouble: null, standing: [], recent: [], failed: [], restoredTo: null, says: "" },
+  };
+  const named = runbook === null ? {} : { runbook: runbook.name, version: runbook.version, content: runbook.digest };
+  await recordOfRun(deps, tx, run, { code: "run.started", details: { title, account, values, ...named } });
+  await storeRun(deps, tx, run);
+  await tx.jobs.put(mainJob(run, now));
+}
+
+/** What a step creates has another name in each run, so its namespace is its target. */
+function keysOf({ runbook, title, steps, values }: ProcedureChange): readonly string[] {
+  const places = steps.flatMap(({ asks }) => (asks?.verbKind === "change" ? asks.places : []));
+  const targets = places.map(({ cluster, namespace, kind, name, operation }) =>
+    [cluster, namespace, ...(operation === "create" ? [] : [kind, name])].join("/"),
+  );
+  // Short, since the run is stored anew at each step.
+  return [...new Set([...targets, canonicalJson(values)])].map((one) =>
+    shortDigest(digestOf([runbook?.name ?? title, one])),
+  );
+}

@@ -1,0 +1,86 @@
+// A schedule is stored with its job, and ends with its record.
+
+import { noSuchSchedule } from "./model/chosen.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import type { Person } from "../../core/person.ts";
+import type { Store, Tx } from "../../core/ports/store.ts";
+import type { Repeat } from "../../core/records/procedure.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Schedule } from "../../core/records/run.ts";
+import { nextTime } from "../../core/cron/times.ts";
+import { append } from "../../dispatch/append.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { notice } from "./store-run.ts";
+
+/** Refuses, before it writes anything, where the schedule that it replaces has ended since. */
+export async function beginSchedule(
+  deps: Deps,
+  tx: Tx,
+  approved: Request,
+  { title, repeat }: { readonly title: string; readonly repeat: Repeat },
+): Promise<Refusal | null> {
+  const { id, requester, askedIn } = approved;
+  const { times: _, replaces, ...kept } = repeat;
+  if (replaces !== null) {
+    const before = await tx.schedules.get(replaces);
+    if (before === null || before.nextAt === null) return noSuchSchedule(replaces);
+    await endSchedule(deps, tx, before, { says: `${id} replaces it.`, by: null });
+  }
+  const nextAt = nextOrEnd(repeat, deps.clock.now());
+  await tx.schedules.put({ ...kept, id, title, requester, channelId: askedIn.channelId, nextAt, count: 0 });
+  await tx.jobs.put({ id: `schedule:${id}`, kind: "schedule", request: id, dueAt: nextAt });
+  return null;
+}
+
+export function nextOrEnd({ timing, endsAt }: Pick<Repeat, "timing" | "endsAt">, after: number): number {
+  return Math.min(nextTime(timing, after) ?? endsAt, endsAt);
+}
+
+export async function endSchedule(
+  deps: Deps,
+  tx: Tx,
+  schedule: Schedule,
+  { says, by }: { readonly says: string; readonly by: Person | null },
+): Promise<void> {
+  await tx.schedules.put({ ...schedule, nextAt: null });
+  const event = plainEvent("schedule.ended", { actor: by, details: { says } });
+  await tellOfSchedule(deps, tx, schedule, { event, says: `has ended. ${says}` });
+}
+
+export async function tellOfSchedule(
+  deps: Deps,
+  tx: Tx,
+  schedule: Schedule,
+  { event, says }: { readonly event: AuditEvent; readonly says: string },
+): Promise<void> {
+  const { id, title, channelId, nextAt } = schedule;
+  await append(tx, { ...event, request: id }, deps.channels.audit);
+  const said = notice(schedule, `Schedule ${id} (${title}) ${says}`);
+  const to = { channelId, thread: null };
+  await tx.outbox.put({
+    key: `${event.code}:${id}:${nextAt}`,
+    living: false,
+    to,
+    message: said,
+    request: id,
+    lane: "answer",
+    notifyApprovers: true,
+  });
+}
+
+const mostRead = 1_000;
+
+/** For `temp`. */
+export async function scheduleThings(store: Store): Promise<readonly TemporaryThing[]> {
+  const read = await store.schedules.active(mostRead);
+  const things = read.map(({ id, title, timing, requester, endsAt }) => ({
+    ...{ id, what: `Schedule: ${title}, ${timing.words}`, userId: requester.userId, from: null, until: endsAt },
+  }));
+  const unread = read.length < mostRead ? 0 : (await store.schedules.countActive()) - read.length;
+  if (unread <= 0) return things;
+  const what = `There are ${read.length + unread} schedules. This list has only the ${mostRead} that act next.`;
+  return [...things, { id: "schedules", what, userId: null, from: null, until: null, unread }];
+}

@@ -1,0 +1,24 @@
+// Today's replicas say nothing of a later `scale` where an earlier step changes them, or where they are already as it wants them.
+import { numberAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+
+export const setsReplicas = ({ verb }: Pick<Plan, "verb">): boolean => verb === "scale" || verb === "resize";
+
+/** With the risks that it has if the workload is larger at its turn. */
+export function withUnknownSize(plan: Plan, touched: ReadonlyMap<string, unknown>): Plan {
+  const [change] = objectChanges(plan.changes);
+  if (!setsReplicas(plan) || change === undefined) return plan;
+  const [from = 0, to = 0] = [change.before, change.after].map((one) => numberAt(one, 0, "spec", "replicas"));
+  const object = fullName(change.object);
+  if (from > to || (from < to && !touched.has(object))) return plan;
+  const down: RiskFact = { kind: "scale-down", level: "low", says: `${object} may lose replicas.`, object };
+  const zero: RiskFact = {
+    kind: "scale-to-zero",
+    level: "high",
+    says: `${object} goes to 0: nothing is left running.`,
+    object,
+  };
+  return { ...plan, risks: [...plan.risks, down, ...(to === 0 ? [zero] : [])] };
+}

@@ -1,0 +1,137 @@
+// Moves an upgrade window on: it announces, counts down and reports. After a restart it goes on from the store.
+
+import { readVersions } from "./model/read-versions.ts";
+import { askerName } from "../../core/records/agent.ts";
+import type { Checking } from "../../core/verbs/check.ts";
+import { isInWindow } from "../../core/records/freezes.ts";
+import type { Message } from "../../core/messages/message.ts";
+import { plainTime } from "../../core/messages/plain-text.ts";
+import { changesOnlySettings } from "../../core/records/plan.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Job } from "../../core/ports/stored-jobs.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { notice } from "../incidents/model/words.ts";
+import { movedVersions, type VersionsRead } from "../../kubernetes/versions.ts";
+import { append } from "../../dispatch/append.ts";
+import { unattended } from "../../dispatch/decide/unattended.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { Handling } from "../../dispatch/handle.ts";
+import { postTo } from "../incidents/record/store-step.ts";
+import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
+import { plainEvent } from "../../dispatch/record.ts";
+import { countdownMessage, timeLeft, type WindowReport, windowReportMessage, windowTitle } from "./render.ts";
+import { storedWindow, storeWindow, type UpgradeWindow } from "./stored.ts";
+
+const writesMost = 2_000;
+/** A reading that is later than this is named in the report. */
+const lateMs = 120_000;
+
+export async function advanceWindow(handling: Handling, job: Job): Promise<undefined | { readonly againAt: number }> {
+  const { deps } = handling;
+  const seen = await storedWindow(deps.store, job.id.split(":")[1] ?? "");
+  if (seen === null) return undefined;
+  const { name, channelId } = seen;
+  const now = deps.clock.now();
+  const report = now >= seen.until ? await reportOf(handling, seen) : null;
+  const before = report === null && now >= seen.from && seen.before === null ? await versionsOf(handling, seen) : null;
+  const post = (tx: Tx, part: string, said: Message) =>
+    tx.outbox.put({
+      ...postTo(channelId, `window:${name}:${part}`, said),
+      living: part === "countdown",
+      request: seen.request,
+    });
+  await deps.store.transact(async (tx) => {
+    // It was closed while the clusters were read. The job of that request reports.
+    if ((await storedWindow(tx, name))?.until !== seen.until) return;
+    await post(tx, "countdown", countdownMessage(seen, now));
+    if (before !== null) await storeWindow(tx, name, { ...seen, before });
+    // An edit notifies nobody, and the announcement may be days old.
+    if (before !== null && seen.isPlanned)
+      await post(tx, "begun", notice("run", [`${windowTitle(seen)} begins now. Everything else is frozen.`]));
+    if (report === null) return;
+    const said = windowReportMessage(seen, report);
+    const details = {
+      freeze: name,
+      moved: report.moved.slice(0, 100).map(([what, from, to]) => `${what}: ${from} → ${to}`),
+      says: said.summary,
+    };
+    const event = plainEvent("window.ended", {
+      actor: null,
+      outcome: report.gaps.length > 0 ? "failed" : "ok",
+      details,
+    });
+    await append(tx, { ...event, request: seen.request }, deps.channels.audit);
+    if (seen.until > seen.from) await post(tx, "report", said);
+    await storeWindow(tx, name, null);
+  });
+  deps.nudge();
+  return report === null ? { againAt: timeLeft(seen, now).againAt } : undefined;
+}
+
+async function versionsOf({ deps, portsFor }: Handling, { by, place }: UpgradeWindow): Promise<VersionsRead> {
+  const person = await unattended(deps, by);
+  if (isRefusal(person)) return { at: deps.clock.now(), running: [], gaps: [`${person.message} ${person.hint}`] };
+  const [namespace = null] = place.namespaces;
+  const targets = deps.clusters
+    .all()
+    .filter(({ name, environment }) => isInWindow(place, { cluster: name, environment, namespace }))
+    .map(({ name: cluster }): Checking["target"] =>
+      namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
+    );
+  return readVersions({ person, ports: portsFor(person, { kind: "read", name: "versions" }) }, targets);
+}
+
+async function reportOf(handling: Handling, window: UpgradeWindow): Promise<WindowReport> {
+  const { before, from, until } = window;
+  if (until <= from) return { changes: [], moved: [], gaps: [] };
+  const { changes, gaps, isPrivate } = await changesIn(handling.deps, window);
+  if (before === null)
+    return { changes, moved: [], gaps: [...gaps, "The bot did not read the versions at the start."] };
+  // Which versions a request has moved can't be told: a release or a sync changes objects that its plan does not name.
+  if (isPrivate)
+    return {
+      changes,
+      moved: [],
+      gaps: [...gaps, "The versions are left out: they could show what a private request changed."],
+    };
+  const after = await versionsOf(handling, window);
+  const flaws = (when: string, read: VersionsRead, due: number): string[] => [
+    ...read.gaps.map((gap) => `At the ${when}: ${gap}`),
+    ...(read.at - due > lateMs ? [`The versions of the ${when} were read late, at ${plainTime(read.at)}.`] : []),
+  ];
+  return {
+    changes,
+    moved: movedVersions(before, after),
+    gaps: [...gaps, ...flaws("start", before, from), ...flaws("end", after, until)],
+  };
+}
+
+/** Everywhere, so that break-glass outside the window's place shows too. */
+async function changesIn(
+  { store }: Deps,
+  { from, until }: UpgradeWindow,
+): Promise<Omit<WindowReport, "moved"> & { readonly isPrivate: boolean }> {
+  const writes = await store.audit.list({
+    code: "write.intended",
+    since: from,
+    until,
+    afterSeq: -1,
+    limit: writesMost,
+  });
+  const changes: string[][] = [];
+  let isPrivate = false;
+  for (const id of new Set(writes.flatMap(({ request }) => request ?? []))) {
+    const request = await store.requests.get(id);
+    if (request === null) changes.push([id, "pruned", "", ""]);
+    else if ((await privateIncidentOf(store, request)) !== null) {
+      changes.push([id, "private", "", ""]);
+      isPrivate ||= !changesOnlySettings(request.plan);
+    } else if (!changesOnlySettings(request.plan))
+      changes.push([id, request.plan.title, askerName(request.requester), request.state]);
+  }
+  return {
+    changes,
+    isPrivate,
+    gaps: writes.length < writesMost ? [] : [`Only the first ${writesMost} writes are listed.`],
+  };
+}

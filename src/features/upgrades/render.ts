@@ -1,0 +1,63 @@
+// The countdown of an upgrade window, and its report.
+
+import { notRead } from "../../changes/render/gaps.ts";
+import { windowPlaceWords } from "../../core/records/freezes.ts";
+import { code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { visible } from "../../core/text/visible.ts";
+import type { UpgradeWindow } from "./stored.ts";
+
+const minuteMs = 60_000;
+const hourMs = 60 * minuteMs;
+
+/** The time left, rounded up, and when that figure changes. Steps get finer towards the end. */
+export function timeLeft(
+  { from, until }: UpgradeWindow,
+  now: number,
+): { readonly leftMs: number; readonly againAt: number } {
+  const goal = now < from ? from : until;
+  const step = goal - now > 3 * hourMs ? hourMs : goal - now > 15 * minuteMs ? 5 * minuteMs : minuteMs;
+  const leftMs = Math.ceil((goal - now) / step) * step;
+  return { leftMs, againAt: goal - leftMs + step };
+}
+
+export const windowTitle = ({ name, place }: UpgradeWindow): string =>
+  `Upgrade window ${name} for ${windowPlaceWords(place)}`;
+
+export function countdownMessage(window: UpgradeWindow, now: number): Message {
+  const { name, from, until, by, reason } = window;
+  if (now >= until) {
+    const over = `${windowTitle(window)} ${until <= from ? "was cancelled" : "is over"}.`;
+    return message(over, [{ kind: "text", icon: "ok", text: [over, " It freezes nothing any more."] }]);
+  }
+  const left = durationText(timeLeft(window, now).leftMs);
+  const says = `${windowTitle(window)} ${now < from ? `begins in ${left}` : `is open: ${left} left`}.`;
+  return message(says, [
+    { kind: "text", icon: now < from ? "wait" : "run", text: [says] },
+    {
+      kind: "text",
+      text: ["Everything else is frozen from ", time(from), " until ", time(until), ". Other freezes still hold."],
+    },
+    { kind: "text", text: [person(by.userId), `: ${visible(reason)}`] },
+    { kind: "small", text: ["To end it early: ", code(`/ops window close ${name}`)] },
+  ]);
+}
+
+export interface WindowReport {
+  readonly changes: readonly (readonly string[])[];
+  readonly moved: readonly (readonly string[])[];
+  readonly gaps: readonly string[];
+}
+
+export function windowReportMessage(window: UpgradeWindow, { changes, moved, gaps }: WindowReport): Message {
+  const says = `${windowTitle(window)} ended. Changes by the bot: ${changes.length}. Versions that moved: ${gaps.length > 0 ? "at least " : ""}${moved.length}.`;
+  const table = (columns: readonly string[], rows: WindowReport["moved"]): Part[] =>
+    rows.length === 0 ? [] : [{ kind: "table", columns, rows }];
+  return message(says, [
+    { kind: "text", icon: "info", text: [says] },
+    ...notRead(gaps),
+    ...table(["WHAT", "BEFORE", "AFTER"], moved),
+    ...table(["REQUEST", "CHANGE", "BY", "STATE"], changes),
+    { kind: "small", text: ["What other tools changed: ", code("/ops changes")] },
+  ]);
+}

@@ -1,0 +1,39 @@
+// Where the words of a plot stand, so that none covers another.
+import type { Picture } from "../../core/messages/picture.ts";
+
+export const short = (text: string, most: number): string =>
+  text.length > most ? `${text.slice(0, most - 1)}…` : text;
+
+/** Names of pods and of series differ at their ends. */
+export const shortInside = (text: string, most: number): string =>
+  text.length > most ? `${text.slice(0, Math.floor(most / 2) - 1)}…${text.slice(-Math.ceil(most / 2))}` : text;
+
+export interface Placed {
+  readonly atMs: number;
+  readonly says: string;
+  /** 0 is next to the plot; null: there is no room for its words. */
+  readonly row: number | null;
+  /** Which end of the words is at the line. */
+  readonly align: "left" | "right";
+}
+
+const rows = [0, 1, 2];
+/** What part of the plot's width a letter takes, with some to spare. */
+const letter = 1 / 80;
+
+/** The newest get their place first. */
+export function placed({ moments, fromMs, untilMs }: Picture): readonly Placed[] {
+  const taken: { readonly row: number | null; readonly left: number; readonly right: number }[] = [];
+  return moments
+    .toSorted((a, b) => b.atMs - a.atMs)
+    .map(({ atMs, says: whole }) => {
+      const says = short(whole, 30);
+      const [at, width] = [(atMs - fromMs) / (untilMs - fromMs), (says.length + 1) * letter];
+      const align = at < width ? "left" : "right";
+      const [left, right] = align === "left" ? [at, at + width] : [at - width, at];
+      const near = taken.filter((other) => other.left < right && left < other.right);
+      const row = rows.find((one) => near.every((other) => other.row !== one)) ?? null;
+      taken.push({ row, left, right });
+      return { atMs, says, row, align };
+    });
+}

@@ -1,0 +1,82 @@
+// Draws plots in a thread of its own, which is there only while there is something to draw.
+import { Worker } from "node:worker_threads";
+import type { Picture } from "../../core/messages/picture.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import { threadEnv } from "../../core/async/thread-env.ts";
+import type { Asked, Drawn } from "./worker.ts";
+
+export interface Pictures {
+  /** PNG. Rejects when it can't be drawn in time. */
+  draw(picture: Picture): Promise<Uint8Array>;
+  close(): Promise<void>;
+}
+
+/** The thread's start takes most of a first picture; after a while without any, its memory is given back. */
+const idleMs = 60_000;
+const deadlineMs = 30_000;
+
+interface Waiting {
+  readonly resolve: (png: Uint8Array) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export function openPictures(clock: Clock): Pictures {
+  let worker: Worker | null = null;
+  let next = 0;
+  const closing = new AbortController();
+  const waiting = new Map<number, Waiting>();
+  const end = async (why: string): Promise<void> => {
+    const ended = worker;
+    worker = null;
+    for (const { reject } of waiting.values()) reject(new Error(why));
+    waiting.clear();
+    await ended?.terminate();
+  };
+  const begin = (): Worker => {
+    const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
+    const begun = new Worker(new URL(file, import.meta.url), {
+      env: threadEnv(),
+      resourceLimits: { maxOldGenerationSizeMb: 192 },
+    });
+    const lost = (error?: unknown): void => {
+      if (worker === begun) void end(error instanceof Error ? error.message : "the thread that draws ended");
+    };
+    begun.on("error", lost).on("exit", () => lost());
+    begun.on("message", (drawn: Drawn) => {
+      const asked = waiting.get(drawn.id);
+      waiting.delete(drawn.id);
+      if ("png" in drawn) asked?.resolve(drawn.png);
+      else asked?.reject(new Error(drawn.why));
+    });
+    begun.unref();
+    return begun;
+  };
+  const endWhenIdle = async (id: number): Promise<void> => {
+    await clock.wait(idleMs, closing.signal);
+    if (waiting.size === 0 && next === id + 1) await end("");
+  };
+  return {
+    async draw(picture) {
+      worker ??= begin();
+      const id = next;
+      next += 1;
+      const over = new AbortController();
+      const png = new Promise<Uint8Array>((resolve, reject) => waiting.set(id, { resolve, reject }));
+      void clock.wait(deadlineMs, over.signal).then(() => {
+        // Whatever keeps it busy would keep it busy for the next one too.
+        if (waiting.has(id)) void end("it took too long");
+      });
+      worker.postMessage({ id, picture } satisfies Asked);
+      try {
+        return await png;
+      } finally {
+        over.abort();
+        void endWhenIdle(id);
+      }
+    },
+    close: () => {
+      closing.abort();
+      return end("the bot ends");
+    },
+  };
+}

@@ -1,0 +1,139 @@
+// A plot as SVG text, drawn by echarts without a browser. Readable on a phone, on Slack's light and dark background alike.
+/// <reference path="./echarts.d.ts" />
+// One file in place of three hundred: the thread is up in a ninth of the time.
+import { init } from "echarts/dist/echarts.esm.min.mjs";
+import type { Line, Picture } from "../../core/messages/picture.ts";
+import { valueText } from "../../core/text/value-text.ts";
+import { placed, short, shortInside } from "./labels.ts";
+import { daysText, monthText, monthTicks, ticksOf, tickText } from "./times.ts";
+
+/** What a phone shows in its width, at the size in which text can be read there. */
+export const size = { width: 720, height: 405 } as const;
+export const fontFamily = "Inter";
+
+/** Told apart by who sees colours otherwise, too: Okabe and Ito, “Color universal design”. */
+const colours = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9"];
+const linesMost = colours.length;
+const nameMost = 36;
+const rowHeight = 18;
+const ink = { text: "#1d1c1d", soft: "#616061", grid: "#e8e8e8", bound: "#b3261e" } as const;
+const font = { fontFamily, color: ink.soft, fontSize: 14 } as const;
+
+export function svgOf(picture: Picture): string {
+  const chart = init(null, null, { renderer: "svg", ssr: true, ...size });
+  chart.setOption(optionOf(picture));
+  const svg = chart.renderToSVGString();
+  chart.dispose();
+  return svg;
+}
+
+function optionOf(picture: Picture) {
+  const { title, fromMs, untilMs, zone, unit, series, bounds, months } = picture;
+  const shown = series.slice(0, linesMost);
+  const more = series.length - shown.length;
+  const highest = Math.max(...shown.flatMap(valuesOf));
+  const bound = Math.max(...bounds.map(({ value }) => value));
+  const legend = legendOf(shown);
+  const rowsAbove = Math.max(0, ...placed(picture).map(({ row }) => row ?? 0));
+  const [top, bottom] = [76 + rowsAbove * rowHeight, 18 + Math.ceil(legend.length / 2) * rowHeight];
+  const customValues = months === undefined ? ticksOf(picture) : monthTicks(months);
+  const place = `${months === undefined ? daysText(picture) : "By month"}, ${zone}${more > 0 ? `, ${more} more lines are lower` : ""}`;
+  return {
+    animation: false,
+    backgroundColor: "#ffffff",
+    color: colours,
+    textStyle: { fontFamily },
+    title: {
+      ...{ text: short(title, 70), subtext: place, left: 14, top: 10, itemGap: 4 },
+      textStyle: { fontFamily, fontSize: 18, fontWeight: "normal", color: ink.text },
+      subtextStyle: { fontFamily, fontSize: 13, color: ink.soft },
+    },
+    legend,
+    grid: { left: 14, right: 28, top, bottom, containLabel: true },
+    xAxis: {
+      ...{ type: "time", min: fromMs, max: untilMs, axisTick: { customValues } },
+      axisLabel: {
+        ...font,
+        customValues,
+        formatter: (ms: number) => (months === undefined ? tickText : monthText)(ms, zone),
+      },
+      axisLine: { lineStyle: { color: ink.soft } },
+    },
+    yAxis: {
+      ...{ type: "value", splitNumber: 4, max: bound > highest ? bound * 1.15 : null },
+      // 64 MiB and 128 MiB, where powers of ten give 95.4 MiB.
+      ...(unit === "bytes" && highest > 0
+        ? { interval: 2 ** Math.round(Math.log2(Math.max(highest, bound) / 4)) }
+        : {}),
+      // echarts would step by 30 %, up to 120 %.
+      ...(unit === "share" && highest > 0.9 && highest <= 1 && bound <= highest ? { max: 1, interval: 0.25 } : {}),
+      axisLabel: { ...font, showMaxLabel: bound <= highest, formatter: (value: number) => valueText(value, unit) },
+      splitLine: { lineStyle: { color: ink.grid } },
+    },
+    series: shown.map((line, index) => ({
+      // Lines of one name would get one colour.
+      ...{
+        type: "line",
+        name: String(index),
+        symbol: months === undefined ? "none" : "circle",
+        showAllSymbol: true,
+        connectNulls: false,
+      },
+      ...{ data: dataOf(line), lineStyle: { width: 2.5 } },
+      ...(months === undefined ? {} : { symbolSize: 10 }),
+      ...(index === 0 ? { markLine: marks(picture) } : {}),
+    })),
+  };
+}
+
+/** In two columns, each name at a place of its own: echarts would wrap them over the axis. */
+function legendOf(lines: readonly Line[]) {
+  if (lines.length < 2) return [];
+  const lastRow = Math.ceil(lines.length / 2) - 1;
+  return lines.map(({ name }, index) => ({
+    ...{ data: [String(index)], formatter: () => shortInside(name, nameMost) },
+    ...{ left: index % 2 === 0 ? 14 : size.width / 2, bottom: 4 + (lastRow - Math.floor(index / 2)) * rowHeight },
+    ...{ icon: "roundRect", itemHeight: 4, textStyle: font },
+  }));
+}
+
+/** A value without neighbours makes no line, so it is a dot. */
+function dataOf({ points }: Line) {
+  const isGap = (index: number): boolean => (points[index]?.[1] ?? null) === null;
+  return points.map((value, index) => (isGap(index - 1) && isGap(index + 1) ? { value, symbol: "circle" } : value));
+}
+
+/** Labels are functions: in a text, echarts would fill in `{c}` and the like. */
+function marks(picture: Picture) {
+  const { bounds, unit } = picture;
+  const label = { fontFamily, fontSize: 13, distance: 4 };
+  return {
+    silent: true,
+    // By default echarts rounds to two decimals: a threshold of 0.1 % would lie at 0.
+    precision: -1,
+    symbol: "none",
+    data: [
+      ...placed(picture).map(({ atMs, says, row, align }) => ({
+        xAxis: atMs,
+        lineStyle: { color: ink.soft, type: "dashed", width: 1.5 },
+        label: {
+          ...{ ...label, color: ink.text, formatter: () => says, position: "end", rotate: 0 },
+          ...{ show: row !== null, align, offset: [0, -(row ?? 0) * rowHeight] },
+        },
+      })),
+      ...bounds.map(({ value, says }) => ({
+        yAxis: value,
+        lineStyle: { color: ink.bound, type: "solid", width: 1.5 },
+        label: {
+          ...label,
+          color: ink.bound,
+          formatter: () => `${short(says, 30)} ${valueText(value, unit)}`,
+          position: "insideStartTop",
+        },
+      })),
+    ],
+  };
+}
+
+const valuesOf = ({ points }: Line): readonly number[] =>
+  points.flatMap(([, value]) => (value === null ? [] : [value]));

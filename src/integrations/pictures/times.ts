@@ -1,0 +1,41 @@
+// The times of a plot, by the reader's clocks: echarts knows only those of the machine and UTC.
+import type { Picture } from "../../core/messages/picture.ts";
+import { momentIn, zonedAt } from "../../core/time/zone.ts";
+
+type Span = Pick<Picture, "fromMs" | "untilMs" | "zone">;
+
+const minuteMs = 60_000;
+const dayMinutes = 1_440;
+const stepsInMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720];
+const ticksMost = 7;
+
+/** Round times, or midnights where it spans more than a few days. */
+export function ticksOf({ fromMs, untilMs, zone }: Span): readonly number[] {
+  const least = (untilMs - fromMs) / minuteMs / ticksMost;
+  const step = stepsInMinutes.find((one) => one >= least) ?? Math.ceil(least / dayMinutes) * dayMinutes;
+  const { year, month, day, minute } = zonedAt(fromMs, zone);
+  const first = Math.ceil(minute / step);
+  const ticks = Array.from({ length: ticksMost + 1 }, (_, index) =>
+    momentIn(zone, Date.UTC(year, month - 1, day), (first + index) * step),
+  );
+  return [...new Set(ticks)].filter((ms) => ms >= fromMs && ms <= untilMs);
+}
+
+/** Midnight is called by the day that it begins. */
+export function tickText(ms: number, zone: string): string {
+  const clock = { hourCycle: "h23", hour: "2-digit", minute: "2-digit" } as const;
+  const date = { day: "numeric", month: "short" } as const;
+  const parts = zonedAt(ms, zone).minute === 0 ? date : clock;
+  return new Intl.DateTimeFormat("en-GB", { timeZone: zone, ...parts }).format(ms);
+}
+
+export function daysText({ fromMs, untilMs, zone }: Span): string {
+  const days = new Intl.DateTimeFormat("en-GB", { timeZone: zone, weekday: "short", day: "numeric", month: "short" });
+  return [...new Set([days.format(fromMs), days.format(untilMs)])].join(" to ");
+}
+
+export const monthTicks = (months: readonly number[]): readonly number[] =>
+  months.filter((_, index) => index % Math.ceil(months.length / ticksMost) === 0);
+
+export const monthText = (ms: number, zone: string): string =>
+  new Intl.DateTimeFormat("en-US", { timeZone: zone, month: "short", year: "numeric" }).format(ms);

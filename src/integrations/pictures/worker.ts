@@ -1,0 +1,42 @@
+// The thread that draws: SVG to PNG at one and a half times its size, with the font that comes along.
+import { readFileSync } from "node:fs";
+import { parentPort } from "node:worker_threads";
+import { initWasm, Resvg } from "@resvg/resvg-wasm";
+import type { Picture } from "../../core/messages/picture.ts";
+import { assets, builtName, installedAt } from "./assets.ts";
+import { fontFamily, svgOf } from "./svg.ts";
+
+function read(asset: string): Uint8Array<ArrayBuffer> {
+  const isBuilt = import.meta.url.endsWith(".js");
+  const path = isBuilt ? new URL(`./${builtName(asset)}`, import.meta.url) : installedAt(asset);
+  return new Uint8Array(readFileSync(path));
+}
+
+await initWasm(read(assets.renderer));
+const fontBuffers = [read(assets.font)];
+
+export interface Asked {
+  readonly id: number;
+  readonly picture: Picture;
+}
+export type Drawn = { readonly id: number } & ({ readonly png: Uint8Array } | { readonly why: string });
+
+parentPort?.on("message", ({ id, picture }: Asked) => {
+  parentPort?.postMessage(drawn(id, picture));
+});
+
+function drawn(id: number, picture: Picture): Drawn {
+  try {
+    const resvg = new Resvg(svgOf(picture), {
+      fitTo: { mode: "zoom", value: 1.5 },
+      font: { fontBuffers, defaultFontFamily: fontFamily, sansSerifFamily: fontFamily },
+    });
+    const image = resvg.render();
+    const png = image.asPng();
+    image.free();
+    resvg.free();
+    return { id, png };
+  } catch (error) {
+    return { id, why: error instanceof Error ? error.message : "unknown" };
+  }
+}

@@ -1,0 +1,47 @@
+// Reads the same thing in several clusters, as far as the policy and RBAC let the reader, and names what is missing.
+import type { Checking } from "../../core/verbs/check.ts";
+import { flag } from "../../core/verbs/params.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { type InCluster, inClusters } from "./in-clusters.ts";
+import { clusterOf } from "./live.ts";
+
+/** A channel's defaults don't fill them in: left out, they mean all. */
+export const acrossParams = {
+  cluster: { ...flag({ usage: "CLUSTER", summary: "which cluster; all if left out" }), isTypedOnly: true },
+  namespace: { ...flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }), isTypedOnly: true },
+} as const;
+
+export function targetsAcross(
+  clusters: Clusters,
+  only: { readonly cluster?: string | undefined; readonly namespace?: string | undefined },
+): readonly Checking["target"][] | Refusal {
+  const named = only.cluster === undefined ? null : clusterOf(clusters, only.cluster);
+  if (isRefusal(named)) return named;
+  const { namespace } = only;
+  return (named === null ? clusters.all() : [named.info]).map(({ name: cluster }) =>
+    namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
+  );
+}
+
+export type ClusterReader = Pick<Checking, "ports" | "person">;
+
+export async function readAcross<T>(
+  reader: ClusterReader,
+  targets: readonly Checking["target"][],
+  read: (here: InCluster, missing: (says: string) => void) => Promise<readonly T[]>,
+): Promise<{ readonly found: readonly T[]; readonly gaps: readonly string[] }> {
+  const each = await Promise.all(
+    targets.map(async (target) => {
+      let found: readonly T[] = [];
+      const verdicts = await inClusters(async (here) => {
+        const missing: { unchecked: string }[] = [];
+        found = await read(here, (unchecked) => missing.push({ unchecked }));
+        return missing;
+      })({ ...reader, target, now: reader.ports.clock.now() });
+      const where = target.kind === "everything" ? "" : `${target.cluster}: `;
+      return { found, gaps: verdicts.flatMap((one) => ("unchecked" in one ? [`${where}${one.unchecked}`] : [])) };
+    }),
+  );
+  return { found: each.flatMap(({ found }) => found), gaps: [...new Set(each.flatMap(({ gaps }) => gaps))] };
+}

@@ -1,0 +1,126 @@
+// Runs a check in each cluster of the target, and lists objects for it as far as the policy lets the asker read them.
+import type { Check, Checking, Problem, Verdict } from "../../core/verbs/check.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { clusterIn, type Target } from "../../core/verbs/params.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { ownTurn } from "../../core/async/turns.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
+import { listerOf, type Narrowing } from "./list.ts";
+import { clusterOf, type Live } from "./live.ts";
+import { scopeIn } from "./place.ts";
+
+export interface InCluster extends Checking {
+  readonly cluster: Cluster;
+  readonly namespace: string | null;
+  /** The part of the target that is in this cluster. */
+  readonly scope: Target;
+  /** By `resource` or `resource.group`. What is missing from the list is named in the digest. */
+  list(...resources: readonly string[]): Promise<{ readonly items: readonly Live[]; readonly isWhole: boolean }>;
+}
+
+/** What it takes to list objects under the policy. */
+export interface Reading extends Pick<InCluster, "cluster" | "namespace" | "scope"> {
+  readonly ports: Pick<Checking["ports"], "checks">;
+}
+
+export const workloadKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "cronjobs.batch"];
+
+/** Of 500 objects each. */
+const mostPages = 60;
+
+export function inClusters(check: (here: InCluster) => Promise<readonly Verdict[]>): Check["run"] {
+  return async (checking) => {
+    const { ports, target } = checking;
+    const only = clusterIn(target);
+    const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
+    const namespace = target.kind === "namespace" ? target.namespace : null;
+    const each = names.map(async (name): Promise<readonly Verdict[]> => {
+      const cluster = clusterOf(ports.clusters, name);
+      if (isRefusal(cluster)) return [{ unchecked: cluster.message }];
+      const gaps: Verdict[] = [];
+      const list: InCluster["list"] = async (...resources) => {
+        const lists = await Promise.all(resources.map((resource) => readable(here, resource)));
+        const missing = lists.flatMap((one) => one.gaps);
+        gaps.push(...missing.map((unchecked) => ({ unchecked })));
+        return { items: lists.flatMap(({ items }) => items), isWhole: missing.length === 0 };
+      };
+      const here: InCluster = { ...checking, cluster, namespace, scope: scopeIn(cluster, namespace), list };
+      const verdicts = await waitingFor(`the cluster ${name}`, check(here));
+      const shown = (text: string): string => `${names.length > 1 ? `${name}: ` : ""}${cluster.hide(text)}`;
+      return [...gaps, ...verdicts].map((one) =>
+        "key" in one
+          ? {
+              key: `${name} ${one.key}`,
+              problem: one.problem && { ...hidden(cluster, one.problem), says: shown(one.problem.says) },
+            }
+          : { unchecked: shown(one.unchecked) },
+      );
+    });
+    return (await Promise.all(each)).flat();
+  };
+}
+
+/** A command that holds the value of a Secret is left out: with a tag in its place it would do something else. */
+function hidden({ hide }: Cluster, problem: Problem): Problem {
+  const paste = problem.byHand?.paste;
+  if (paste === undefined || hide(paste) === paste) return problem;
+  return { ...problem, byHand: { says: "Change it in its manifest." } };
+}
+
+/** Like `map`, but other commands get their turn in between. */
+export async function inTurns<T, R>(items: readonly T[], work: (item: T) => R | Promise<R>): Promise<R[]> {
+  const done: R[] = [];
+  for (const item of items) if (done.push(await work(item)) % 200 === 0) await ownTurn();
+  return done;
+}
+
+/** The flags with which a person would type `get` or `top` here. */
+export const flagsOf = ({ cluster, namespace }: Reading) => ({
+  cluster: cluster.info.name,
+  ...(namespace === null ? { allNamespaces: "" } : { namespace }),
+});
+
+/** `get` shows that an object exists, and `describe` what it holds. */
+export async function readable(
+  here: Reading,
+  resource: string,
+  only: Narrowing = {},
+): Promise<{ items: Live[]; gaps: string[] }> {
+  const { checks } = here.ports;
+  const [kind = "", group] = resource.split(".");
+  const denied = checks.denies("get", [here.scope], { ...flagsOf(here), kind });
+  if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
+  const list = await listerOf(here.cluster, here.namespace, { mostPages, keep: kind === "pods" ? slimPod : slim });
+  if (isRefusal(list)) return { items: [], gaps: [list.message] };
+  const { items, gaps } = await list(group === undefined ? `${kind}.` : resource, only);
+  const denials = await inTurns(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));
+  return {
+    items: items.filter((_, index) => denials[index] === null),
+    gaps: [...gaps, ...[...new Set(denials)].flatMap((one) => (one === null ? [] : [`${kind}: ${one}`]))],
+  };
+}
+
+/** The fields that each manager owns are half of an object. */
+function slim(object: KubeObject): KubeObject {
+  const managedFields = listAt(object, "metadata", "managedFields").map((one) => ({ ...mapAt(one), fieldsV1: {} }));
+  return { ...object, metadata: { ...mapAt(object, "metadata"), managedFields } };
+}
+
+/** Pods are the most numerous objects. Only their owners and resources are kept. */
+function slimPod(pod: KubeObject): KubeObject {
+  const pick = (from: Json | undefined, ...keys: string[]) =>
+    Object.fromEntries(Object.entries(mapAt(from)).filter(([key]) => keys.includes(key)));
+  const containers = (key: string) =>
+    listAt(pod, "spec", key).map((one) => pick(one, "name", "resources", "restartPolicy"));
+  return {
+    metadata: pick(pod.metadata, "labels", "ownerReferences"),
+    spec: {
+      ...pick(pod.spec, "nodeName", "overhead", "resources"),
+      containers: containers("containers"),
+      initContainers: containers("initContainers"),
+    },
+    status: { phase: textAt(pod, "status", "phase") },
+  };
+}

@@ -1,0 +1,101 @@
+// All objects of a kind that the person may list, with what is missing from them.
+
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster, ListQuery } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import type { Live } from "./live.ts";
+
+export interface Listed {
+  readonly items: readonly Live[];
+  readonly gaps: readonly string[];
+  /** The namespaces that were read to the end; null among them stands for all. */
+  readonly whole: readonly (string | null)[];
+}
+
+/** By `resource.group`. Of a kind that is not installed there is nothing, and nothing is missing. */
+export type Lister = (
+  resource: string,
+  only?: Narrowing & { readonly namespaces?: readonly (string | null)[] },
+) => Promise<Listed>;
+
+export type Narrowing = Partial<Pick<Query, "labelSelector" | "fieldSelector" | "outline" | "keep">>;
+
+interface Reach {
+  readonly mostPages: number;
+  /** What is held in memory of each object. */
+  readonly keep: (object: KubeObject) => KubeObject;
+}
+
+type Query = ListQuery & Reach;
+
+const limit = 500;
+const usual: Reach = { mostPages: 10, keep: (object) => object };
+/** For who may not list a kind everywhere, each namespace is a call of its own. */
+const mostNamespaces = 30;
+const atOnce = 4;
+
+export function isWholeAt({ ref }: Live, ...lists: readonly Listed[]): boolean {
+  return lists.every(({ whole }) => whole.includes(null) || whole.includes(ref.namespace));
+}
+
+export async function listerOf(cluster: Cluster, scope: string | null, reach = usual): Promise<Lister | Refusal> {
+  const kinds = await cluster.kinds();
+  if (isRefusal(kinds)) return kinds;
+  return async (resource, { namespaces = [scope], ...selector } = {}) => {
+    const kind = kinds.find((one) => `${one.resource}.${one.group}` === resource);
+    if (kind === undefined) return { items: [], gaps: [], whole: [null] };
+    return listEach(cluster, { kind, limit, ...reach, ...selector }, namespaces);
+  };
+}
+
+async function listEach(
+  cluster: Cluster,
+  query: Omit<Query, "namespace">,
+  namespaces: readonly (string | null)[],
+): Promise<Listed> {
+  const lists = await severalAtOnce(namespaces, atOnce, (namespace) => listPages(cluster, { ...query, namespace }));
+  return {
+    items: lists.flatMap(({ items }) => items),
+    gaps: lists.flatMap(({ gaps }) => gaps),
+    whole: lists.flatMap(({ whole }) => whole),
+  };
+}
+
+async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
+  const items: Live[] = [];
+  const { mostPages, keep, ...first } = query;
+  let asked = first;
+  for (let count = 0; count < mostPages; count++) {
+    const page = await cluster.list(asked);
+    if (isRefusal(page)) return afterRefusal(cluster, query, page);
+    for (const object of page.items) {
+      const field = (name: string) => textAt(object, "metadata", name);
+      const names = { namespace: field("namespace") || null, name: field("name"), uid: field("uid") };
+      items.push({ object: keep(object), ref: { cluster: cluster.info.name, kind: query.kind, ...names } });
+    }
+    if (page.next === undefined) return { items, gaps: [], whole: [query.namespace] };
+    asked = { ...first, from: page.next };
+  }
+  return { items, gaps: [`${whatOf(cluster, query)}: only the first ${items.length} were read.`], whole: [] };
+}
+
+async function afterRefusal(cluster: Cluster, query: Query, { code, message, hint }: Refusal): Promise<Listed> {
+  const what = whatOf(cluster, query);
+  const nothing = {
+    items: [],
+    whole: [],
+    gaps: [code === "not-linked" ? `${message} ${hint}` : `${what}: ${message}`],
+  };
+  if (code !== "cluster-forbids" || query.namespace !== null || !query.kind.namespaced) return nothing;
+  const names = await cluster.namespaces();
+  if (isRefusal(names)) return nothing;
+  const some = await listEach(cluster, query, names.slice(0, mostNamespaces));
+  if (some.whole.length === 0) return nothing;
+  return { ...some, gaps: [`${what} outside ${some.whole.join(", ")}: you may not list them in all namespaces.`] };
+}
+
+function whatOf({ info }: Cluster, { kind, namespace }: ListQuery): string {
+  return `${kind.resource}${kind.group && `.${kind.group}`}${namespace === null ? "" : ` in ${namespace}`} on ${info.name}`;
+}

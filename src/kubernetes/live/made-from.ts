@@ -1,0 +1,57 @@
+// An object that is made once from another one, such as a Job from its CronJob.
+import type { Asking } from "../../core/verbs/action.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
+import type { ObjectChange } from "../../core/records/plan.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { clusterOf, type Live, readLive } from "./live.ts";
+
+export interface Origin extends Live {
+  readonly makes: Kind;
+}
+
+export interface Content {
+  readonly metadata: JsonObject;
+  readonly spec: JsonObject;
+}
+
+/** A name that a label can hold, since each pod has it as one. */
+const longestName = 63;
+/** How long work without a deadline of its own is followed. */
+export const runsWithinMs = 6 * 3_600_000;
+
+/** `kind` is of the target's own API group and version. */
+export async function readOrigin(clusters: Clusters, target: ObjectRef, kind: string): Promise<Origin | Refusal> {
+  const live = await readLive(clusters, target);
+  if (isRefusal(live)) return live;
+  const cluster = clusterOf(clusters, target.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const makes = await cluster.kindOfManifest(apiVersionOf(target.kind), kind);
+  return isRefusal(makes) ? makes : { ...live, makes };
+}
+
+export function creationFrom(
+  { ref, makes: kind }: Origin,
+  { metadata, spec }: Content,
+  { requestId }: Asking,
+): ObjectChange {
+  const { cluster, namespace } = ref;
+  // The request's own name: made a second time it is refused as there already.
+  const suffix = requestId ?? "manual";
+  const name = `${ref.name.slice(0, longestName - suffix.length - 1).replace(/[.-]+$/, "")}-${suffix}`;
+  return {
+    kind: "object",
+    object: { cluster, kind, namespace, name, uid: "" },
+    operation: "create",
+    call: {
+      method: "POST",
+      path: collectionPath(kind, namespace),
+      query: { fieldManager, fieldValidation: "Strict" },
+      contentType: "application/json",
+      body: { apiVersion: apiVersionOf(kind), kind: kind.kind, metadata: { name, namespace, ...metadata }, spec },
+      guard: "create",
+    },
+    before: null,
+  };
+}

@@ -1,0 +1,84 @@
+// Reads the app that an object names as its owner, with the person's own rights.
+import { appKinds } from "../../core/kube/app.ts";
+import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { Kind, KubeObject, Locator } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isArgo, safeLine } from "../gitops/app.ts";
+import { type Claim, isName } from "../gitops/claims.ts";
+import { listsObject } from "../gitops/deployed.ts";
+import type { Live } from "./live.ts";
+
+/** Where Argo CD's manifests install it. */
+const usualNamespace = "argocd";
+
+type Wanted = Pick<Locator, "namespace" | "name"> & Pick<Kind, "group" | "kind">;
+
+/** null also where the kind is not installed or the person may not read it. */
+export async function readIfPossible(
+  cluster: Cluster,
+  { group, kind: word, namespace, name }: Wanted,
+): Promise<Live | null> {
+  const kinds = await cluster.kinds();
+  const kind = isRefusal(kinds) ? undefined : kinds.find((one) => one.group === group && one.kind === word);
+  if (kind === undefined || !isName(name)) return null;
+  const object = await cluster.read({
+    cluster: cluster.info.name,
+    kind,
+    namespace: kind.namespaced ? namespace : null,
+    name,
+  });
+  return object === null || isRefusal(object) ? null : liveOf(cluster, kind, object);
+}
+
+function liveOf({ info }: Cluster, kind: Kind, object: KubeObject): Live {
+  const said = (key: string) => textAt(object, "metadata", key);
+  return {
+    object,
+    ref: { cluster: info.name, kind, namespace: said("namespace") || null, name: said("name"), uid: said("uid") },
+  };
+}
+
+/** null: no app of that name in this cluster lists the object. */
+export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
+  const kinds = await cluster.kinds();
+  if (isRefusal(kinds)) return kinds;
+  const { group, resource } = appKinds[claim.kind];
+  const kind = kinds.find((one) => one.group === group && one.resource === resource);
+  if (kind === undefined) return null;
+  const { name, namespace } = claim;
+  const first = await cluster.read({ cluster: owned.cluster, kind, namespace: namespace ?? usualNamespace, name });
+  if (first !== null && !isRefusal(first) && listsObject(first, owned)) return liveOf(cluster, kind, first);
+  if (namespace !== null) return isRefusal(first) ? first : null;
+  const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
+  if (isRefusal(all)) return isRefusal(first) ? first : null;
+  const [only, other] = all.items.filter((app) => listsObject(app, owned));
+  return only === undefined || other !== undefined ? null : liveOf(cluster, kind, only);
+}
+
+/** The repository and the path at which the app's objects are changed. */
+export async function sourceWords(cluster: Cluster, { object, ref }: Live): Promise<string> {
+  const spec = mapAt(object, "spec");
+  if (isArgo(object)) {
+    const sources =
+      listAt(spec, "sources").length > 0
+        ? listAt(spec, "sources")
+        : [at(spec, "sourceHydrator", "drySource") ?? spec.source];
+    return sources.map((one) => placeWords(textAt(one, "repoURL"), one, textAt(one, "targetRevision"))).join(" and ");
+  }
+  const holder = at(spec, "chart", "spec") ?? spec;
+  const named = at(holder, "sourceRef") ?? spec.chartRef;
+  const [kind, name] = [textAt(named, "kind"), textAt(named, "name")];
+  const namespace = textAt(named, "namespace") || ref.namespace;
+  const source = (await readIfPossible(cluster, { group: "source.toolkit.fluxcd.io", kind, namespace, name }))?.object;
+  return placeWords(
+    textAt(source, "spec", "url") || `${kind} ${namespace}/${name}`,
+    holder,
+    Object.values(mapAt(source, "spec", "ref")).join(" "),
+  );
+}
+
+function placeWords(repository: string, source: Json | undefined, revision: string): string {
+  const inside = textAt(source, "chart") ? `chart ${textAt(source, "chart")}` : `path ${textAt(source, "path") || "."}`;
+  return safeLine(`${repository} (${inside}${revision && `, at ${revision}`})`).replaceAll("`", "'");
+}

@@ -1,0 +1,43 @@
+// Which cluster a read goes to, and what it says when there is no telling.
+import { nearest } from "../../core/text/nearest.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { clusterOf } from "./live.ts";
+
+/** The named one, else the only or default one; dispatch fills in the channel's before. */
+export function clusterFor(clusters: Clusters, named: string | undefined): Cluster | Refusal {
+  if (named !== undefined) return clusterOf(clusters, named);
+  const all = clusters.all();
+  const chosen = all.length === 1 ? all[0] : all.find((info) => info.isDefault);
+  if (chosen !== undefined) return clusterOf(clusters, chosen.name);
+  return mendedBy(
+    [{ cluster: "CLUSTER" }],
+    refuse(
+      "missing-argument",
+      "Which cluster? There are several, and none is the default.",
+      `Add --cluster and one of ${all.map((info) => info.name).join(", ")}.`,
+    ),
+  );
+}
+
+/** What an empty answer about a namespace means: nothing there, or no such namespace; null when it exists. */
+export async function missingNamespace(cluster: Cluster, namespace: string): Promise<Refusal | null> {
+  const namespaces = await cluster.namespaces();
+  if (isRefusal(namespaces)) return namespaces;
+  if (namespaces.includes(namespace)) return null;
+  const near = nearest(namespace, namespaces);
+  return refuse(
+    "no-such-namespace",
+    `${cluster.info.name} has no namespace “${namespace}”.`,
+    near.length > 0
+      ? `Did you mean ${near.map((name) => `-n ${name}`).join(" or ")}?`
+      : `List them: \`/ops get namespaces --cluster ${cluster.info.name}\``,
+  );
+}
+
+/** What a read looks at that is about no single object. */
+export function scopeIn(cluster: Cluster, namespace: string | null): Target {
+  const { name } = cluster.info;
+  return namespace === null ? { kind: "cluster", cluster: name } : { kind: "namespace", cluster: name, namespace };
+}

@@ -1,0 +1,90 @@
+// Finds the Rollouts that run a Deployment's pods: those whose `workloadRef` names it.
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { type Locator, type ObjectRef, typedName } from "../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { rolloutHash, rolloutResource } from "../argo-rollout.ts";
+import { selectorText } from "../selector.ts";
+import { readWorkload, type Workload } from "./neighbours.ts";
+import { clusterOf, type Live } from "./live.ts";
+
+export const isDeployment = ({ kind }: Locator): boolean => kind.group === "apps" && kind.kind === "Deployment";
+
+export const hasOwnPods = (deployment: Json): boolean => numberAt(deployment, 1, "spec", "replicas") > 0;
+
+export function refersTo(rollout: Live, deployment: Locator): boolean {
+  const named = at(rollout.object, "spec", "workloadRef");
+  return (
+    rollout.ref.namespace === deployment.namespace &&
+    textAt(named, "kind") === "Deployment" &&
+    textAt(named, "name") === deployment.name
+  );
+}
+
+/** Those of a namespace that have a `workloadRef`. A cluster without the CRD costs no call: discovery is cached. */
+export async function listReferringRollouts(
+  cluster: Cluster,
+  namespace: string | null,
+  reader: Pick<Cluster, "list"> = cluster,
+): Promise<readonly Live[] | Refusal> {
+  const kinds = await cluster.kinds();
+  if (isRefusal(kinds)) return kinds;
+  const kind = kinds.find(({ resource, group }) => `${resource}.${group}` === rolloutResource);
+  if (kind === undefined) return [];
+  const found: Live[] = [];
+  let from: string | undefined;
+  do {
+    const page = await reader.list({ kind, namespace, limit: 500, ...(from === undefined ? {} : { from }) });
+    if (isRefusal(page)) return page;
+    for (const object of page.items.filter((one) => at(one, "spec", "workloadRef") !== undefined)) {
+      const [name, uid] = [textAt(object, "metadata", "name"), textAt(object, "metadata", "uid")];
+      found.push({ object, ref: { cluster: cluster.info.name, kind, namespace, name, uid } });
+    }
+    from = page.next;
+  } while (from !== undefined);
+  return found;
+}
+
+/**
+ * For a person who may not list Rollouts: their ReplicaSets carry the labels of the Deployment's template.
+ * `unknown` where these can't be listed either, and the Deployment has pods of its own.
+ */
+export async function checkWithoutRollouts(
+  cluster: Cluster,
+  { ref, object }: Live,
+): Promise<"none" | "unknown" | Refusal> {
+  const kind = await cluster.kindOf("replicasets.apps");
+  const labelSelector = [selectorText(at(object, "spec", "selector")), rolloutHash].filter(Boolean).join(",");
+  const sets = isRefusal(kind) ? kind : await cluster.list({ kind, namespace: ref.namespace, labelSelector, limit: 1 });
+  if (isRefusal(sets) && sets.code !== "cluster-forbids") return sets;
+  if (isRefusal(sets)) return hasOwnPods(object) ? "unknown" : mayNotList(ref, "A Rollout");
+  const [set] = sets.items;
+  if (set === undefined) return "none";
+  return mayNotList(ref, `Rollout ${textAt(listAt(set, "metadata", "ownerReferences")[0], "name")}`.trim());
+}
+
+function mayNotList(ref: ObjectRef, rollout: string): Refusal {
+  return refuse(
+    "cluster-forbids",
+    `${rollout} may run the pods of ${typedName(ref)}. You may not list Rollouts in ${ref.namespace}, so the bot could not verify the result.`,
+    `Ask a cluster admin for get, list and watch on ${rolloutResource}. Your access: \`/ops whoami\``,
+  );
+}
+
+export interface WorkloadWithRollouts extends Workload {
+  /** Empty unless it is a Deployment that a `workloadRef` names. */
+  readonly rollouts: readonly Live[];
+}
+
+export async function readWithRollouts(clusters: Clusters, target: ObjectRef): Promise<WorkloadWithRollouts | Refusal> {
+  const cluster = clusterOf(clusters, target.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const [live, all] = await Promise.all([
+    readWorkload(clusters, target),
+    isDeployment(target) ? listReferringRollouts(cluster, target.namespace) : [],
+  ]);
+  if (isRefusal(live)) return live;
+  if (!isRefusal(all)) return { ...live, rollouts: all.filter((one) => refersTo(one, target)) };
+  const checked = all.code === "cluster-forbids" ? await checkWithoutRollouts(cluster, live) : all;
+  return isRefusal(checked) ? checked : { ...live, rollouts: [] };
+}

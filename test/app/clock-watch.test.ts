@@ -1,0 +1,42 @@
+// A clock that was set is told in a message of its own: gathered with the lines of events, its words would not be in the summary.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { OutboxMessage } from "../../src/core/records/outbox.ts";
+import type { Store } from "../../src/core/ports/store.ts";
+import { jumpRefusal, watchTheClock } from "../../src/app/clock-watch.ts";
+import { eventually, HandClock } from "../support/hand-clock.ts";
+
+test("a jump and its end are told once each, apart from the lines of events", async () => {
+  const clock = new HandClock();
+  const put: OutboxMessage[] = [];
+  const outbox = { put: async (message: OutboxMessage) => void put.push(message) };
+  const store = {
+    transact: (work: (tx: unknown) => Promise<unknown>) => work({ outbox }),
+  } as unknown as Pick<Store, "transact">;
+  let skewMs = 0;
+  const watch = watchTheClock({
+    ...{ clock, store, newestAt: 0, channelId: "C0AUDITCH", told: () => undefined },
+    wrongClock: () => jumpRefusal(skewMs),
+  });
+  const look = async (): Promise<void> => {
+    await eventually(() => clock.waits.length > 0);
+    clock.advance(1_000);
+    await eventually(() => clock.waits.length > 0);
+  };
+  skewMs = 86_400_000;
+  await look();
+  await look();
+  assert.match(watch.refusal()?.message ?? "", /jumped 86400 s ahead/);
+  skewMs = 0;
+  await look();
+  await look();
+  assert.equal(watch.refusal(), null);
+  assert.deepEqual(
+    put.map(({ lane, message }) => [lane, message.summary.slice(0, 30)]),
+    [
+      ["story", "All changes are refused: the c"],
+      ["story", "The clock is right again: chan"],
+    ],
+  );
+  await watch.stop();
+});

@@ -1,0 +1,42 @@
+// Every cause is staged on the real test bed, or listed here with the reason why not.
+import { sparkCauses } from "../../../../src/commands/diagnose/causes/spark.ts";
+import { containerFaults } from "./containers.ts";
+import { endedFaults } from "./ended.ts";
+import type { Fault } from "./fault.ts";
+import { ingressFaults } from "./ingresses.ts";
+import { nodeFaults } from "./nodes.ts";
+import { refusedFaults } from "./refused.ts";
+import { schedulingFaults } from "./scheduling.ts";
+import { serviceFaults } from "./services.ts";
+import { storageFaults } from "./storage.ts";
+import { workloadFaults } from "./workloads.ts";
+
+/** Judged in this order and put up in the reverse, so what takes longest to show stands at the end. */
+export const faults: readonly Fault[] = [
+  ...containerFaults,
+  ...serviceFaults,
+  ...ingressFaults,
+  ...refusedFaults,
+  ...schedulingFaults,
+  ...endedFaults,
+  ...storageFaults,
+  ...workloadFaults,
+  ...nodeFaults,
+];
+
+export const notStaged: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(sparkCauses.map(({ slug }) => [slug, "The test bed has no Spark and no Spark Operator."])),
+  "node-silent": "It needs a controller manager that is down: one that runs calls the node unknown first.",
+  "cron-schedule-missed": "It needs a controller manager that is down or late at the time of a run.",
+  "cpu-throttled": "It comes from a real kubelet's counters, through Prometheus.",
+  "cpu-limit-tight": "It comes from a real kubelet's counters, through Prometheus.",
+  "argo-rollout-degraded":
+    "The controller of Argo Rollouts runs only in test/contracts/rollouts.real.ts, which tries it.",
+  "custom-resource-not-ready": "An operator writes its condition, and the test bed has none.",
+  "volume-resize-waits": "A CSI driver's resizer writes its conditions, and the test bed has none.",
+  "load-balancer-fails": "A cloud's controller manager writes its event, and the test bed has none.",
+  "certificate-not-issued": "The test bed has no cert-manager.",
+  "external-secret-not-synced": "The test bed has no External Secrets operator.",
+  "requests-fail": "It comes from Prometheus, not from a cluster.",
+  "alert-fires": "It comes from Alertmanager, not from a cluster.",
+};

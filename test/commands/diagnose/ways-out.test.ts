@@ -1,0 +1,32 @@
+// Every command that a diagnosis offers can be typed as it stands.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
+import { verbs } from "../../../src/commands/index.ts";
+import { isRefusal } from "../../../src/core/refusal.ts";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import { parse } from "../../../src/dispatch/parse/parse.ts";
+import { cases } from "./cases/index.ts";
+
+test("every command that a diagnosis offers is one, with parameters that it takes", () => {
+  const offered = cases.flatMap(({ facts }) => {
+    const { causes, risks } = diagnose(facts);
+    return [...causes, ...risks].flatMap(({ next }) =>
+      next.flatMap((one) => (one.kind === "run" ? commandOf(one, "production") : [])),
+    );
+  });
+  assert.ok(offered.length > 50);
+  for (const command of new Set(offered)) {
+    const parsed = parse(command, verbs);
+    assert.ok(!isRefusal(parsed), `${command}: ${JSON.stringify(parsed)}`);
+  }
+});
+
+test("what is to be pasted is whole: no value is left out", () => {
+  for (const { cause, facts } of cases) {
+    const { causes, risks } = diagnose(facts);
+    for (const next of [...causes, ...risks].flatMap((one) => one.next))
+      if (next.kind === "edit" && next.paste !== undefined)
+        assert.doesNotMatch(next.paste, /undefined|\[object|NaN|--namespace *(?:--|$)| {2,}--/, cause);
+  }
+});

@@ -1,0 +1,65 @@
+// Bodies of requests: the limit for one, and the budget for all that are in flight.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { request } from "node:http";
+import { type TestContext, test } from "node:test";
+import { githubRoute } from "../../src/features/deployments/github-webhook.ts";
+import { answering, plain, type Route } from "../../src/core/http/route.ts";
+import { serveWeb } from "../../src/app/server/serve.ts";
+import { silent } from "../store/samples.ts";
+import { pause } from "../support/pause.ts";
+
+const large = "x".repeat(5 * 2 ** 20);
+
+async function serve(t: TestContext, route: Route) {
+  const server = await serveWeb({ host: "127.0.0.1", port: 0, answer: answering([route], silent) });
+  t.after(() => server.close());
+  const url = `http://127.0.0.1:${server.port}${route.path}`;
+  const post = async (body: string | ReadableStream, headers = {}) => {
+    const answer = await fetch(url, { method: "POST", body, headers, duplex: "half" });
+    return `${answer.status} ${await answer.text()}`.trim();
+  };
+  return { url, post };
+}
+
+const hook = { method: "POST", path: "/hook", maxBodyBytes: 6 * 2 ** 20, answer: () => plain(200, "ok") } as const;
+
+test("Guarantee (input): large bodies in flight share one budget, and small ones always pass", async (t) => {
+  const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { post } = await serve(t, {
+    ...hook,
+    async answer({ body }) {
+      if (body.startsWith("slow")) begun.resolve();
+      if (body.startsWith("slow")) await done.promise;
+      return plain(200, "ok");
+    },
+  });
+  const slow = post(`slow${large}`);
+  await begun.promise;
+  for (const body of [large, new Blob([large]).stream()]) assert.match(await post(body), /^503 other large requests/);
+  assert.equal(await post("small"), "200 ok");
+  done.resolve();
+  assert.deepEqual([await slow, await post(large)], ["200 ok", "200 ok"]);
+});
+
+test("a client that hangs up in the middle of its body gives its bytes back", async (t) => {
+  const { url, post } = await serve(t, hook);
+  const headers = { "content-length": large.length, expect: "100-continue" };
+  const unfinished = request(url, { method: "POST", headers }).on("error", () => undefined);
+  await once(unfinished, "continue");
+  assert.match(await post(large), /^503/);
+  unfinished.destroy();
+  while ((await post(large)) !== "200 ok") await pause();
+});
+
+test("a body over the limit is told the limit", async (t) => {
+  const { post } = await serve(t, hook);
+  assert.equal(await post(large + large), "413 request body too large: the limit is 6291456 bytes");
+});
+
+test("GitHub's webhook names the limit that a signed delivery is over", async (t) => {
+  const gate = { isSigned: () => true } as never;
+  const { post } = await serve(t, githubRoute({ gates: () => [gate], take: () => assert.fail("taken") }));
+  const headers = { "x-hub-signature-256": "sha256=", "x-github-event": "deployment_protection_rule" };
+  assert.equal(await post("[".repeat(201), headers), "400 the body is nested deeper than 200 levels");
+});

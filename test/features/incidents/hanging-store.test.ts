@@ -1,0 +1,30 @@
+// The store may be what is down. Reads in an incident's channel go on.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setImmediate as turn } from "node:timers/promises";
+import { verbs } from "../../../src/commands/index.ts";
+import { StoreUnavailable } from "../../../src/core/ports/store.ts";
+import { askingOf } from "../../../src/dispatch/asking.ts";
+import { parse } from "../../../src/dispatch/parse/parse.ts";
+import { sampleIncident } from "../../store/incident-samples.ts";
+import { personNamed } from "../../support/scripted-adapter.ts";
+
+test("Guarantee (incidents): While the store hangs or is down, a read keeps the channel's service, and only the asker sees the answer", async () => {
+  const incident = sampleIncident("inc-1");
+  const incidents = { inChannel: async () => incident };
+  const deps = { store: { incidents }, clock: { now: () => 0, wait: () => turn() } };
+  const input = { origin: { channelId: "C-inc-1" } };
+  const ask = (text: string) =>
+    askingOf(deps, input, { parsed: parse(text, verbs), person: personNamed("ana"), channel: { isOurs: true } });
+  assert.equal((await ask("status")).isShared, true);
+  for (const broken of [
+    () => Promise.reject(new StoreUnavailable("down")),
+    () => new Promise<never>(() => undefined),
+  ]) {
+    incidents.inChannel = broken;
+    const asking = await ask("status");
+    assert.deepEqual([asking.incident, asking.isShared], [incident, false]);
+  }
+  incidents.inChannel = () => Promise.reject(new StoreUnavailable("down"));
+  await assert.rejects(ask("restart"), StoreUnavailable);
+});

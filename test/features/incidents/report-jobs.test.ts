@@ -1,0 +1,114 @@
+// The jobs of a report on a real store, while Slack or the draft fails.
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { noRequest } from "../../../src/core/ids.ts";
+import { TryLater } from "../../../src/core/ports/rooms.ts";
+import { refuse } from "../../../src/core/refusal.ts";
+import type { Handling } from "../../../src/dispatch/handle.ts";
+import { isMember } from "../../../src/features/incidents/record/find.ts";
+import { incidentJob } from "../../../src/features/incidents/jobs.ts";
+import { config, declaredAt, sampleEntry, sampleIncident } from "../../store/incident-samples.ts";
+import { isLine, manualClock, silent, temporaryStore } from "../../store/samples.ts";
+
+async function resolved(t: TestContext, over: object = {}) {
+  const clock = manualClock(declaredAt + 4 * 86_400_000);
+  const store = await temporaryStore(t, { clock });
+  await store.transact(async ({ incidents }) => {
+    await incidents.put(sampleIncident("inc-1", { room: { ...sampleIncident("inc-1").room, isArchived: false } }));
+    await incidents.putEntry(sampleEntry(0, { kind: "declared" }));
+  });
+  const archive = t.mock.fn(async () => null);
+  const deps = {
+    ...{ store, clock, log: silent, channels: { audit: "C-audit" }, inForce: () => ({ incidents: config }) },
+    ...{ config: { jobs: { limits: { people: 4 } } }, random: () => Uint8Array.of(0) },
+    ...{ systems: { gauges: () => [] }, rooms: { archive }, ...over },
+  };
+  const run = (task: string) =>
+    incidentJob({ deps } as unknown as Handling, {
+      id: `incident:inc-1:${task}:1`,
+      kind: "incident",
+      request: noRequest,
+      dueAt: 0,
+    });
+  const waiting = async () => (await store.outbox.due(clock.now(), 10)).filter(({ to }) => to.channelId === "C-inc-1");
+  return { store, clock, run, waiting, archived: () => archive.mock.callCount() };
+}
+
+test("Guarantee (incidents): a channel is archived only after Slack has taken the final report, or after an hour of trying", async (t) => {
+  for (const isSent of [true, false]) {
+    const { store, clock, run, waiting, archived } = await resolved(t);
+    assert.ok(await run("archive"));
+    clock.set(clock.now() + 3_599_000);
+    assert.ok(await run("archive"));
+    const [row, ...others] = await waiting();
+    assert.ok(row);
+    assert.deepEqual([others, archived()], [[], 0]);
+    if (isSent)
+      await store.outbox.markSent([row.id], { key: row.key, channelId: "C-inc-1", ts: "1.0", sentAt: 0 }, isLine);
+    else clock.set(clock.now() + 1_000);
+    assert.deepEqual([await run("archive"), archived()], [undefined, 1]);
+  }
+});
+
+test("Guarantee (incidents): when a draft fails, the incident stays resolved and its channel is told", async (t) => {
+  const { store, run, waiting, archived } = await resolved(t, { systems: { gauges: () => assert.fail("broken") } });
+  await run("report");
+  await run("report");
+  const [row, ...others] = await waiting();
+  assert.match(row?.message.summary ?? "", /could not draft its report.*incident report draft inc-1/);
+  await run("archive");
+  assert.deepEqual([others, (await store.incidents.get("inc-1"))?.state, archived()], [[], "resolved", 1]);
+});
+
+test("the bot's own text is no edit, even in Slack's spelling and after a lost answer; one changed sign is", async (t) => {
+  let text: string | null = null;
+  const writeCanvas = async (_: string, markdown: string) => {
+    text = markdown.replaceAll("\n- ", "\n* ");
+    throw new TryLater("no answer", 1);
+  };
+  const { store, run } = await resolved(t, { rooms: { readCanvas: async () => text, writeCanvas } });
+  await run("report");
+  assert.ok(await run("canvas"));
+  assert.equal(await run("canvas"), undefined);
+  assert.equal((await store.incidents.reports("inc-1")).length, 1);
+  text = `${text}?`;
+  assert.equal(await run("canvas"), undefined);
+  assert.equal((await store.incidents.report("inc-1", 2))?.markdown, `${text}\n`);
+});
+
+test("a canvas that can't be read is not written, and the file is still posted", async (t) => {
+  const readCanvas = async () => refuse("slack-rejects", "The plan has no canvas.", "Ask a workspace owner.");
+  const { run, waiting } = await resolved(t, { rooms: { readCanvas, writeCanvas: () => assert.fail("written") } });
+  await run("report");
+  await run("canvas");
+  assert.match(JSON.stringify(await waiting()), /inc-1-report-v1.md.*The plan has no canvas/);
+});
+
+test("a diagnosis that throws is named in the channel, and is not tried for ever", async (t) => {
+  const { run, waiting } = await resolved(t, { people: { person: () => assert.fail("broken") } });
+  assert.equal(await run("diagnose"), undefined);
+  assert.match(JSON.stringify(await waiting()), /There is no diagnosis/);
+});
+
+test("the last members of a private incident keep it when Slack no longer lists its archived channel", async (t) => {
+  let members: unknown = ["U2"];
+  const rooms = { members: async () => members, archive: async () => null };
+  const { store, clock, run } = await resolved(t, { rooms });
+  await store.transact(async ({ incidents }) => incidents.put({ ...(await incidents.get("inc-1")), isPrivate: true }));
+  await run("archive");
+  clock.set(clock.now() + 3_600_000);
+  await run("archive");
+  members = refuse("slack-rejects", "It is not in the channel.", "Invite it.");
+  const incident = await store.incidents.get("inc-1");
+  assert.deepEqual(await Promise.all(["U1", "U2"].map((one) => isMember({ rooms }, incident, one))), [false, true]);
+});
+
+test("Guarantee (incidents): Sources that hang never take all workers from channels and escalation", async (t) => {
+  const hanging = Promise.withResolvers();
+  const { run } = await resolved(t, { people: { person: () => hanging.promise } });
+  const all = ["diagnose", "alert", "diagnose", "alert"].map(run);
+  assert.ok((await Promise.race(all))?.againAt);
+  hanging.resolve(refuse("not-a-member", "Ana has left.", "Ask somebody else."));
+  assert.equal((await Promise.all(all)).filter(Boolean).length, 1);
+  assert.equal(await run("alert"), undefined);
+});

@@ -1,0 +1,27 @@
+// A plot's lines claim nothing that was not measured.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { burstIn } from "../../../src/commands/cluster/logs/log-plot.ts";
+import { pictureOf } from "../../../src/integrations/prometheus/plot.ts";
+
+function plotted(perMinute: readonly number[], untilMs: number) {
+  const sought = { text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: 0, untilMs };
+  const found = { lines: [], patterns: [], patternsOf: null, warnings: [], where: "shop", server: "Loki", zone: "UTC" };
+  return burstIn({ ...found, sought, perMinute })[0]?.picture?.series[0]?.points.map(([, count]) => count);
+}
+
+test("a minute that has just begun does not end a burst, but may begin one", () => {
+  assert.deepEqual(plotted([0, 0, 9, 9, 1], 245_000), [0, 0, 9, 9]);
+  assert.deepEqual(plotted([0, 0, 9, 9, 1], 300_000), [0, 0, 9, 9, 1]);
+  assert.deepEqual(plotted([0, 0, 0, 0, 9], 245_000), [0, 0, 0, 0, 9]);
+});
+
+test("a line has a gap where Prometheus has no values", () => {
+  const samples = [0, 1, 7, 8].map((minute) => [minute * 60_000, 1] as const);
+  const range = { fromMs: 0, untilMs: 480_000, stepMs: 60_000, zone: "UTC" };
+  const { series } = pictureOf({ ...range, title: "up", unit: "", series: [{ labels: {}, samples }], limits: [] });
+  assert.deepEqual(
+    series[0]?.points.map(([, value]) => value),
+    [1, 1, null, 1, 1],
+  );
+});
