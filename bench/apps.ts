@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
-import { type Part, startPart } from "./support/start-part.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { type Part, startPart } from "./support/start-part.ts";
 import { inDirectory } from "./temporary.ts";
 
 export function measure({ quick }: Pace): Promise<readonly Figure[]> {

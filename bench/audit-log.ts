@@ -13,10 +13,10 @@ import { transition } from "../src/dispatch/request/transition.ts";
 import { type BareChain, openBareChain } from "./bare-chain.ts";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
-import { openBenchStore, openDesk } from "./support/desk.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { executing } from "./sample-request.ts";
 import { median, medianRatio, percentile } from "./statistics.ts";
+import { openBenchStore, openDesk } from "./support/desk.ts";
 import { inDirectory } from "./temporary.ts";
 
 export async function measure(pace: Pace): Promise<readonly Figure[]> {

@@ -4,12 +4,12 @@ import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { openLoop } from "./open-loop.ts";
+import { signedCommand } from "./signed-command.ts";
+import { median, medianRatio } from "./statistics.ts";
 import type { Asking, Target } from "./support/asker.ts";
 import { namespaceName, workloadName } from "./support/pods.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import type { WorldFacts } from "./support/world.ts";
-import { signedCommand } from "./signed-command.ts";
-import { median, medianRatio } from "./statistics.ts";
 import { inDirectory } from "./temporary.ts";
 
 const shape = { namespaces: 20, workloads: 10, podsPerWorkload: 25 };

@@ -1,9 +1,10 @@
 // Both votes of a request that is put there for them: the second one decides, and its time is the answer.
-import type { Request } from "../src/core/records/request.ts";
+
 import { makeDispatch } from "../src/app/dispatch.ts";
+import type { Request } from "../src/core/records/request.ts";
 import { voteToken } from "../src/dispatch/vote/vote-token.ts";
-import { accountOf, type Desk } from "./support/desk.ts";
 import { pending } from "./sample-request.ts";
+import { accountOf, type Desk } from "./support/desk.ts";
 
 const voters = ["U0BENCH01", "U0BENCH02"] as const;
 

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
+import { median, medianRatio } from "./statistics.ts";
 import type { Answered, Asked } from "./support/diagnose.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import { median, medianRatio } from "./statistics.ts";
 import { inDirectory } from "./temporary.ts";
 
 /** Of 250 pods on 25 nodes each. */

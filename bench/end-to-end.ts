@@ -4,11 +4,11 @@ import { startServer } from "../test/postgres/server.ts";
 import type { Pace } from "./benchmark.ts";
 import { type DatabaseUse, databaseUse } from "./database-use.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
-import type { Played } from "./support/change-load.ts";
-import { type Part, startPart } from "./support/start-part.ts";
 import { fsyncRate, hmacRate, parseRate } from "./physical.ts";
 import { startReplicas } from "./replicas.ts";
 import { median, percentile } from "./statistics.ts";
+import type { Played } from "./support/change-load.ts";
+import { type Part, startPart } from "./support/start-part.ts";
 import { inDirectory } from "./temporary.ts";
 
 /** So many changes are under way at once, each with three people of its own. */

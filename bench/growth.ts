@@ -1,16 +1,16 @@
 // A vote and `approvals` with 100,000 requests of history, 10,000 waiting and 1,000 grants, against a store that has just begun.
 import { join } from "node:path";
-import type { Store } from "../src/core/ports/store.ts";
 import { makeDispatch } from "../src/app/dispatch.ts";
+import type { Store } from "../src/core/ports/store.ts";
 import { reached } from "../test/postgres/fresh.ts";
 import { startServer } from "../test/postgres/server.ts";
 import type { Pace } from "./benchmark.ts";
 import { decide } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { accountOf, type Desk, openDesk, storeOptions } from "./support/desk.ts";
 import { activeGrant } from "./sample-grant.ts";
 import { ended, endedEvent, pending } from "./sample-request.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { accountOf, type Desk, openDesk, storeOptions } from "./support/desk.ts";
 import { inDirectory } from "./temporary.ts";
 
 /** What `approvals` looks at at most: a store that has just begun has as many to show. */

@@ -10,8 +10,8 @@ import { builtProgram } from "../test/cluster/build.ts";
 import { issue, newAuthority, validAround } from "../test/cluster/certificates.ts";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
-import { startPart } from "./support/start-part.ts";
 import { median } from "./statistics.ts";
+import { startPart } from "./support/start-part.ts";
 import { inDirectory } from "./temporary.ts";
 
 /** 300 ConfigMaps of 10 kB. */

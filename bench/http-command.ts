@@ -2,10 +2,10 @@
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
-import { type Part, startPart } from "./support/start-part.ts";
-import type { WorldFacts } from "./support/world.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio, percentile } from "./statistics.ts";
+import { type Part, startPart } from "./support/start-part.ts";
+import type { WorldFacts } from "./support/world.ts";
 
 interface Receiver {
   readonly name: string;

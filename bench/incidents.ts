@@ -2,19 +2,19 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { systemClock } from "../src/core/time/system-clock.ts";
+import { makeDispatch } from "../src/app/dispatch.ts";
 import { refOf } from "../src/core/person.ts";
 import { isRefusal } from "../src/core/refusal.ts";
-import { makeDispatch } from "../src/app/dispatch.ts";
-import { storeStep } from "../src/features/incidents/record/store-step.ts";
+import { systemClock } from "../src/core/time/system-clock.ts";
 import { openIncident } from "../src/features/incidents/model/open.ts";
+import { storeStep } from "../src/features/incidents/record/store-step.ts";
 import { openClusters } from "../src/integrations/kubernetes/clusters.ts";
 import type { Pace } from "./benchmark.ts";
 import { decide } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
+import { median, medianRatio } from "./statistics.ts";
 import { accountOf, askerIds, configIn, type Desk, openDesk, silent } from "./support/desk.ts";
 import { sampleCluster } from "./support/sample-cluster.ts";
-import { median, medianRatio } from "./statistics.ts";
 import { inDirectory } from "./temporary.ts";
 
 export function measure({ quick }: Pace): Promise<readonly Figure[]> {

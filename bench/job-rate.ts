@@ -5,10 +5,10 @@ import { type BackendClasses, createPostgresBackend, createRedisBackend, type Pg
 import { Redis } from "ioredis";
 import pg from "pg";
 import { sealRecord } from "../src/audit/chain.ts";
-import { systemClock } from "../src/core/time/system-clock.ts";
 import type { RequestId } from "../src/core/ids.ts";
 import type { Jobs } from "../src/core/ports/jobs.ts";
 import type { JobKind, Store } from "../src/core/ports/store.ts";
+import { systemClock } from "../src/core/time/system-clock.ts";
 import { postgresQueue } from "../src/jobs/bullmq/postgres.ts";
 import { redisQueue } from "../src/jobs/bullmq/redis.ts";
 import { redisAddressIn } from "../src/jobs/bullmq/redis-address.ts";

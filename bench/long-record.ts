@@ -3,11 +3,11 @@ import { dirname, join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { packaged } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
+import { sampleEvent } from "./sample-event.ts";
+import { median, medianRatio } from "./statistics.ts";
 import { openBenchStore } from "./support/desk.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import type { WorldFacts } from "./support/world.ts";
-import { sampleEvent } from "./sample-event.ts";
-import { median, medianRatio } from "./statistics.ts";
 
 const sizes = { short: 10_000, long: 200_000 };
 type Size = keyof typeof sizes;

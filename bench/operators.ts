@@ -2,10 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { connect } from "@nats-io/transport-node";
-import type { Asking } from "../src/core/verbs/action.ts";
 import { emptyScope } from "../src/core/config/cluster-scope.ts";
 import { noSystems } from "../src/core/ports/systems.ts";
 import { isRefusal } from "../src/core/refusal.ts";
+import type { Asking } from "../src/core/verbs/context.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
 import { getResource } from "../src/integrations/operators/get-resource.ts";
 import { natsApiOf } from "../src/operator-kit/manifest.ts";
@@ -14,8 +14,8 @@ import { until } from "../test/cluster/until.ts";
 import { debianNats, startNats } from "../test/integrations/nats/server.ts";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { startPart } from "./support/start-part.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { startPart } from "./support/start-part.ts";
 
 type Ending = (() => Promise<void>)[];
 

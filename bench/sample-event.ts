@@ -1,7 +1,8 @@
 // An audit event of the usual size.
-import type { AuditEvent } from "../src/core/records/audit.ts";
+
 import { digestOfText } from "../src/core/json/digest.ts";
 import { humanOf } from "../src/core/person.ts";
+import type { AuditEvent } from "../src/core/records/audit.ts";
 
 const account = { enterpriseId: null, teamId: "T0LOCAL01", userId: "U0BENCH01" };
 

@@ -1,8 +1,9 @@
 // An active grant for the measurements.
-import type { Grant } from "../src/core/records/access.ts";
+
 import { humanOf } from "../src/core/person.ts";
-import { accountOf } from "./support/desk.ts";
+import type { Grant } from "../src/core/records/access.ts";
 import { requestId } from "./sample-request.ts";
+import { accountOf } from "./support/desk.ts";
 
 const personOf = (userId: string) => ({ human: humanOf(accountOf(userId), null), userId, name: userId.toLowerCase() });
 

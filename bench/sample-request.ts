@@ -1,13 +1,14 @@
 // Requests for the measurements: a scale of one deployment, waiting for two approvals or being written.
-import type { AuditEvent } from "../src/core/records/audit.ts";
-import { digestOf } from "../src/core/json/digest.ts";
+
 import { asClusterName, asGroupName, type Nonce, type RequestId } from "../src/core/ids.ts";
+import { digestOf } from "../src/core/json/digest.ts";
 import { humanOf } from "../src/core/person.ts";
-import type { Plan } from "../src/core/records/plan.ts";
 import type { Requirement } from "../src/core/policy/policy.ts";
+import type { AuditEvent } from "../src/core/records/audit.ts";
+import type { Plan } from "../src/core/records/plan.ts";
 import type { Request } from "../src/core/records/request.ts";
-import { accountOf } from "./support/desk.ts";
 import { sampleEvent } from "./sample-event.ts";
+import { accountOf } from "./support/desk.ts";
 
 const requester = { human: humanOf(accountOf("U0BENCH00"), null), userId: "U0BENCH00", name: "bench00" };
 

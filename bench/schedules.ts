@@ -10,12 +10,12 @@ import { startServer } from "../test/postgres/server.ts";
 import type { Pace } from "./benchmark.ts";
 import { packaged } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { openBenchStore, storeOptions } from "./support/desk.ts";
-import { type Part, startPart } from "./support/start-part.ts";
-import type { WorldFacts } from "./support/world.ts";
 import { ended } from "./sample-request.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { openBenchStore, storeOptions } from "./support/desk.ts";
+import { type Part, startPart } from "./support/start-part.ts";
+import type { WorldFacts } from "./support/world.ts";
 import { inDirectory } from "./temporary.ts";
 
 const sizes = [0, 1_000, 10_000];

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
-import { type Part, startPart } from "./support/start-part.ts";
-import type { WorldFacts } from "./support/world.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, percentile, slope } from "./statistics.ts";
+import { type Part, startPart } from "./support/start-part.ts";
+import type { WorldFacts } from "./support/world.ts";
 
 const perSecond = 50;
 /** After a minute's commands, until connections that are only kept open for the next have ended. */

@@ -4,10 +4,10 @@ import type { Pace } from "./benchmark.ts";
 import { compiled, packaged } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
-import { type Part, startPart } from "./support/start-part.ts";
-import type { WorldFacts } from "./support/world.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { type Part, startPart } from "./support/start-part.ts";
+import type { WorldFacts } from "./support/world.ts";
 
 const idleMs = 4_000;
 

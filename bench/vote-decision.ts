@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { decide } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { type Desk, openDesk } from "./support/desk.ts";
 import { pending } from "./sample-request.ts";
 import { median, medianRatio } from "./statistics.ts";
+import { type Desk, openDesk } from "./support/desk.ts";
 import { inDirectory } from "./temporary.ts";
 
 export async function measure({ quick }: Pace): Promise<readonly Figure[]> {

@@ -1,8 +1,8 @@
 // What the demo changes in its own configuration, such as a port that was taken, is accepted by it as by whoever runs the machine.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Config } from "../src/core/config/config.ts";
 import { acceptFile, acceptLine } from "../src/app/policy.ts";
+import type { Config } from "../src/core/config/config.ts";
 
 /** The configuration's text before the demo looks at it; null when there is none. */
 export function configText(directory: string): string | null {

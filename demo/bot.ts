@@ -1,10 +1,12 @@
 // The bot itself, as in production, on the local Slack's tokens.
+
+import type { Bot, BotOptions } from "../src/app/bot.ts";
+import { startBot } from "../src/app/start-bot.ts";
 import { readConfig, readConfigFile } from "../src/cli/settings.ts";
 import { verbs } from "../src/commands/index.ts";
 import type { Config } from "../src/core/config/config.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { entryOf } from "../src/dispatch/parse/usage.ts";
-import { type Bot, type BotOptions, startBot } from "../src/app/start-bot.ts";
 import type { LocalSlack } from "./slack/local-slack.ts";
 
 export interface Configured {

@@ -1,10 +1,11 @@
 // The demo's reaper: ends access that was granted for a time with an account of its own, whatever becomes of the bot.
-import { systemClock } from "../src/core/time/system-clock.ts";
+
+import { readVersion } from "../src/app/version.ts";
 import type { Log } from "../src/core/ports/log.ts";
+import { systemClock } from "../src/core/time/system-clock.ts";
+import { startReaper } from "../src/features/access/reaper/reap.ts";
 import { connect } from "../src/integrations/kubernetes/connect.ts";
 import { GrantObjects } from "../src/integrations/kubernetes/grant-objects.ts";
-import { startReaper } from "../src/features/access/reaper/reap.ts";
-import { readVersion } from "../src/app/version.ts";
 
 /** Sooner than in production: whoever watches should not wait. */
 const everyMs = 2_000;

@@ -48,7 +48,8 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     logLevel: "warning",
   });
   const beside = Object.values(assets);
-  for (const asset of beside) cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
+  for (const asset of beside)
+    cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
   return [...Object.keys(metafile.inputs), ...beside.map((asset) => `node_modules/${asset}`)];
 }
 

@@ -1,10 +1,10 @@
 // The verb `apps` on the real adapter, from its arguments to its message.
 
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { apps } from "../../src/commands/gitops/apps.ts";
-import type { Asking } from "../../src/core/verbs/action.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import type { Asking } from "../../src/core/verbs/context.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { configIn, silent } from "./desk.ts";
 import { detailOf, servePart } from "./serve-part.ts";

@@ -1,8 +1,8 @@
 // The path of a status answer without Slack's transport, and beside it a warm client that fetches the same pods as a Table.
 import { randomBytes } from "node:crypto";
 import { Agent, request } from "undici";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { makeDispatch } from "../../src/app/dispatch.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { ackBody } from "../../src/integrations/slack/receive/answer.ts";
 import { accountOf, askerIds, configIn, openDesk, silent } from "./desk.ts";

@@ -1,7 +1,8 @@
 // The bot as it runs in production, in HTTP mode, to be measured.
+
+import { startBot } from "../../src/app/start-bot.ts";
 import { openLog } from "../../src/cli/log.ts";
 import { readConfig } from "../../src/cli/settings.ts";
-import { startBot } from "../../src/app/start-bot.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 import type { WorldFacts } from "./world.ts";
 

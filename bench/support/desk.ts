@@ -2,9 +2,9 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { features } from "../../src/app/features.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { sealRecord } from "../../src/audit/chain.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
@@ -16,10 +16,11 @@ import type { Log } from "../../src/core/ports/log.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { freezesInStore } from "../../src/dispatch/emergencies/freezes.ts";
-import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { makeOnCall } from "../../src/identity/on-call/schedules.ts";
+import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { openStore } from "../../src/store/open.ts";
 import { noIdentity } from "../../test/support/no-identity.ts";
 import { benchConfig } from "./bench-config.ts";
@@ -84,6 +85,7 @@ export async function openDesk(
     channel: async () => ({ name: "payments", isDirect: false }),
   };
   const deps: Deps = {
+    features,
     store,
     clock: systemClock,
     random: randomBytes,

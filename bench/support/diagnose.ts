@@ -1,12 +1,12 @@
 // `diagnose` from the facts to the words, as people whom the cluster knows by their own names.
 import { randomBytes } from "node:crypto";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { seeDiagnosis } from "../../src/commands/cluster/diagnose.ts";
 import { render } from "../../src/commands/diagnose/gather/render.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { byName, personNamed } from "../../test/support/scripted-adapter.ts";
 import { silent } from "./desk.ts";

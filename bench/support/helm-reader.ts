@@ -1,12 +1,12 @@
 // The verbs that read Helm releases, in a process whose peak memory is theirs alone.
 
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { helmHistory } from "../../src/commands/helm/history.ts";
 import { helmList } from "../../src/commands/helm/list.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { noPastChanges } from "../../src/core/ports/past-changes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { asking, said } from "../../test/commands/make.ts";

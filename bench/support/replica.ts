@@ -1,8 +1,9 @@
 // One replica of the bot on a database, in Socket Mode, to be measured: as it runs in production, but for Slack's pace.
+
+import { startBot } from "../../src/app/start-bot.ts";
 import { openLog } from "../../src/cli/log.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import type { Pace } from "../../src/integrations/slack/outbox/pace.ts";
-import { startBot } from "../../src/app/start-bot.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 export interface ReplicaOptions {

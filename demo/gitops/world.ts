@@ -1,9 +1,9 @@
 // What the stand-ins for Argo CD and Flux share: an API server, repositories in memory, and a server-side apply.
 
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { at, type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { Api, usualTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";

@@ -4,7 +4,6 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { sendText } from "./http.ts";
 import type { Change } from "./hub.ts";
 import type { Inside } from "./inside.ts";
-import type { PageTexts } from "./page.ts";
 import { isHome, isModal, knownBlocks } from "./page-blocks.ts";
 import type { PageChannel, PageEvent, PageFile, PageMessage, PageState, PageUser } from "./page-protocol.ts";
 import { textOf } from "./read.ts";
@@ -168,3 +167,6 @@ export function streamTo(inside: Inside, as: string, request: IncomingMessage, r
     stop();
   });
 }
+
+/** What the program that starts the local Slack wants the page to say. */
+export type PageTexts = Pick<PageState, "greeting" | "completions">;

@@ -9,12 +9,8 @@ import { addFile, sendBytes } from "./files.ts";
 import { readBody, sendJson, sendText } from "./http.ts";
 import type { Inside } from "./inside.ts";
 import { isPageAct } from "./page-acts.ts";
-import type { PageState } from "./page-protocol.ts";
-import { pageFile, pageState, streamTo } from "./page-view.ts";
+import { type PageTexts, pageFile, pageState, streamTo } from "./page-view.ts";
 import { parseJson } from "./read.ts";
-
-/** What the program that starts the local Slack wants the page to say. */
-export type PageTexts = Pick<PageState, "greeting" | "completions">;
 
 const ROOT = fileURLToPath(new URL("./page/", import.meta.url));
 

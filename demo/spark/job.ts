@@ -4,7 +4,6 @@ import { appLabel, driverOf, executorsOf, type Role, submissionOf } from "../../
 import { sparkMiB } from "../../src/kubernetes/spark/memory.ts";
 import { sizeOf } from "../../src/kubernetes/spark/size.ts";
 import { apiTime } from "../cluster/object.ts";
-import type { Seen } from "./operator.ts";
 
 export interface Step {
   /** The application's whole new status. */
@@ -139,4 +138,12 @@ export function ended(seen: Seen): Step | null {
       ...(isShort ? [] : ["INFO DAGScheduler: Job 0 finished"]),
     ],
   };
+}
+
+export interface Seen {
+  readonly app: JsonObject;
+  readonly pods: readonly JsonObject[];
+  readonly now: number;
+  /** For a submission. */
+  readonly id: string;
 }

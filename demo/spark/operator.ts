@@ -4,18 +4,10 @@ import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/js
 import { hasEnded, isSuspended, stateOf } from "../../src/kubernetes/spark/application.ts";
 import { sizeOf } from "../../src/kubernetes/spark/size.ts";
 import { apiTime } from "../cluster/object.ts";
-import { ended, type Step, started, submitted } from "./job.ts";
+import { ended, type Seen, type Step, started, submitted } from "./job.ts";
 
 /** As the operator's namespace selector. Without this label a namespace has no operator. */
 export const watchedLabel = "spark-operator";
-
-export interface Seen {
-  readonly app: JsonObject;
-  readonly pods: readonly JsonObject[];
-  readonly now: number;
-  /** For a submission. */
-  readonly id: string;
-}
 
 /** By uid. The real one too compares a spec only with what it saw before, so it misses a change while it is down. */
 export type Specs = Map<string, string>;

@@ -1,7 +1,8 @@
 // The stand-in's step for a ScheduledSparkApplication: internal/controller/scheduledsparkapplication. It ignores concurrencyPolicy.
+
+import { nextTime } from "../../src/core/cron/times.ts";
 import { type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
 import { isSuspended } from "../../src/kubernetes/spark/application.ts";
-import { nextTime } from "../../src/core/cron/times.ts";
 import { apiTime } from "../cluster/object.ts";
 
 /** null: nothing to do. Like the real one it says nothing of a suspension, and never leaves FailedValidation. */

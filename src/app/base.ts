@@ -1,14 +1,14 @@
 // What every part of the composition is handed.
-import type { Config } from "../core/config/config.ts";
+import type { Config, IdentityConfig } from "../core/config/config.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { People } from "../core/ports/people.ts";
 import type { Job } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
+import type { Providers } from "../dispatch/sign-in/deps.ts";
 import type { ReachedDatabase } from "../store/postgres/open.ts";
 import type { Loss } from "../store/store-on.ts";
 import type { Closing } from "./closing.ts";
-import type { IdentitySecrets, OpenProviders } from "./identity.ts";
 
 export interface Secrets {
   readonly botToken: string;
@@ -69,3 +69,19 @@ export function makeBell(): Bell {
     listen: (heard) => void listeners.push(heard),
   };
 }
+
+/** Values of the environment variables that the configuration names. */
+export interface IdentitySecrets {
+  readonly providerClientSecret: string;
+  readonly slackClientSecret: string;
+}
+
+/** Opens both providers. A provider that is away is not an error here: `begin` says so each time. */
+export type OpenProviders = (of: {
+  readonly config: IdentityConfig;
+  readonly secrets: IdentitySecrets;
+  /** The workspace that the bot is in, and where Slack is when it is not at its own address. */
+  readonly slack: { readonly teamId: string; readonly apiUrl: string | null };
+  readonly clock: Clock;
+  readonly log: Log;
+}) => Promise<Providers>;

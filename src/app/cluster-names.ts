@@ -1,7 +1,7 @@
 // What a linked person is called in a cluster: as impersonation calls them, so that a binding names whoever makes the calls.
 import type { Config } from "../core/config/config.ts";
+import type { ClusterNames } from "../core/kube/access.ts";
 import type { Person } from "../core/person.ts";
-import type { ClusterNames } from "../core/ports/clusters.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { whoIs } from "../integrations/kubernetes/impersonate.ts";
 

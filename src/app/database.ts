@@ -1,12 +1,14 @@
 // The database that the environment and the configuration name, reached; and what its clock forbids.
-import { localClock } from "../core/time/system-clock.ts";
+
 import type { Config } from "../core/config/config.ts";
 import type { Log } from "../core/ports/log.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
+import { localClock } from "../core/time/system-clock.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
 import { addressIn } from "../store/postgres/address.ts";
-import { type PostgresOptions, type ReachedDatabase, reachDatabase } from "../store/postgres/open.ts";
+import { type ReachedDatabase, reachDatabase } from "../store/postgres/open.ts";
 import { poolConfig } from "../store/postgres/settings.ts";
+import type { PostgresOptions } from "../store/postgres/single-connection.ts";
 import type { Base, Secrets } from "./base.ts";
 
 /** null: the store is a file in the data directory. Throws with the sentence for whoever starts the bot. */

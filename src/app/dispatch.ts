@@ -1,20 +1,19 @@
 // Dispatch, put together: the surface for people, the handlers for jobs, and what happens at start and end.
 
-import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
+import type { HandedOver } from "../changes/grants/hand-over.ts";
 import type { RequestId } from "../core/ids.ts";
-import type { OutboxListener, SentMessage } from "../core/records/outbox.ts";
 import type { Person } from "../core/person.ts";
-import type { Behind, JobHandlers } from "../core/ports/jobs.ts";
+import type { Behind, JobHandler, JobHandlers } from "../core/ports/jobs.ts";
 import type { Job } from "../core/ports/store.ts";
+import type { JobKind } from "../core/ports/stored-jobs.ts";
+import { allJobKinds } from "../core/ports/stored-jobs.ts";
 import type { Origin, Reply, Surface, VoteInput } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
+import type { OutboxListener, SentMessage } from "../core/records/outbox.ts";
 import type { StepUpProof } from "../core/records/request.ts";
-import { endGrant, sweepGrants, watchGrant } from "../features/access/end.ts";
-import { type HandedOver, handOverKubeconfig } from "../features/access/hand-over.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import { append } from "../dispatch/append.ts";
-import { advanceCampaign } from "../features/access-reviews/job.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
-import { lookAtDeployments } from "../features/deployments/job.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { freezeOver } from "../dispatch/emergencies/freezes.ts";
 import { reviewDue } from "../dispatch/emergencies/reviews.ts";
@@ -25,22 +24,17 @@ import { askFollowUp } from "../dispatch/execute/follow-up.ts";
 import { leavingSoon } from "../dispatch/execute/leaving.ts";
 import { markChange } from "../dispatch/execute/mark-change.ts";
 import { recover } from "../dispatch/execute/recover.ts";
-import { leaveWatchers, type Watchers } from "../dispatch/execute/verify.ts";
+import { leaveWatchers } from "../dispatch/execute/verify.ts";
 import { tellWaits } from "../dispatch/execute/waits.ts";
 import { guard } from "../dispatch/guard.ts";
-import { type Handling, handle } from "../dispatch/handle.ts";
-import { checkAlerts, startAlertChecks } from "../features/incidents/check-alerts.ts";
-import { hear } from "../features/incidents/heard.ts";
-import { incidentJob } from "../features/incidents/jobs.ts";
+import { handle } from "../dispatch/handle.ts";
+import type { Handling, Watchers } from "../dispatch/handling.ts";
+import { firstOf } from "../dispatch/hooks.ts";
 import { parsingOnce } from "../dispatch/parse/parse-once.ts";
-import { actionPorts } from "./ports.ts";
 import { press } from "../dispatch/press.ts";
-import { advanceRun } from "../features/runbooks/advance.ts";
-import { scheduleDue } from "../features/runbooks/schedule-due.ts";
 import { personRate } from "../dispatch/rate.ts";
 import { makeReadLog } from "../dispatch/reads.ts";
 import { plainEvent } from "../dispatch/record.ts";
-import { runReport } from "../features/checks/reports/run.ts";
 import { adoptPosted, posted, sweepCards } from "../dispatch/request/adopt.ts";
 import { ringDue } from "../dispatch/request/asking.ts";
 import { bringUpToDate } from "../dispatch/request/digest.ts";
@@ -48,12 +42,12 @@ import { home } from "../dispatch/request/home.ts";
 import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
 import { tellOthers } from "../dispatch/request/telling.ts";
 import { transition } from "../dispatch/request/transition.ts";
-import { callBack } from "../features/approval-service/callback.ts";
 import { stopSync } from "../dispatch/syncs/stop.ts";
 import { advanceTimed } from "../dispatch/timed/job.ts";
 import { outboxListener } from "../dispatch/undelivered/listener.ts";
 import { openVote, vote } from "../dispatch/vote/vote.ts";
-import { advanceWindow } from "../features/upgrades/job.ts";
+import { handOverKubeconfig } from "../features/access/hand-over.ts";
+import { actionPorts } from "./ports.ts";
 
 export interface Dispatch {
   readonly surface: Surface;
@@ -86,11 +80,12 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   const handling: Handling = {
     deps,
     watchers,
-    portsFor: actionPorts(deps, watchers, () => handling),
+    portsFor: (person, action) => portsFor(person, action),
     reads: makeReadLog(deps),
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),
     credentialsIn: options.credentialsIn,
   };
+  const portsFor = actionPorts(handling);
   const stopping = new AbortController();
   let behind: Promise<unknown> = Promise.resolve();
   return {
@@ -113,8 +108,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     },
     async start() {
       await adoptOrphans(deps);
-      await sweepGrants(deps);
-      await startAlertChecks(deps);
+      for (const feature of deps.features) await feature.start?.(deps);
       const { signal } = stopping;
       behind = Promise.all([
         flushReads(handling, signal),
@@ -144,7 +138,10 @@ function makeSurface(handling: Handling): Surface {
         const channel = await guard(deps, () => deps.people.channel(channelId));
         return !isRefusal(channel) && channel.isOurs === true;
       },
-      heard: async (event) => void (await guard(deps, () => hear(handling, event))),
+      async heard(event) {
+        for (const { onChatEvent } of deps.features)
+          if (onChatEvent !== undefined) await guard(deps, () => onChatEvent(handling, event));
+      },
     },
     ready(input) {
       const parsed = parse(input.text);
@@ -217,6 +214,7 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
   const outcome = (done: JobOutcome): undefined | { readonly againAt: number } =>
     done.kind === "later" ? { againAt: done.at } : undefined;
   return {
+    ...featureJobs(handling),
     execute: async ({ request }, signal) => outcome(await execute(handling, request, leavingSoon(signal, deps.clock))),
     recover: async ({ request }, signal) => outcome(await recover(handling, request, leavingSoon(signal, deps.clock))),
     expire: async (job) => {
@@ -232,8 +230,6 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
       await bringUpToDate(deps, job);
       return undefined;
     },
-    "grant-warn": (job) => watchGrant(deps, job),
-    "grant-end": (job) => endGrant(deps, job),
     timed: (job) => advanceTimed(deps, job),
     "stop-sync": (job) => stopSync(deps, job),
     "freeze-over": async (job) => {
@@ -244,20 +240,21 @@ function jobHandlers(handling: Handling): Dispatch["jobs"] {
       await reviewDue(deps, job);
       return undefined;
     },
-    window: (job) => advanceWindow(handling, job),
-    campaign: (job) => advanceCampaign(handling, job),
     tell: (job) => tellOthers(deps, job),
     mark: (job, signal) => markChange(deps, job, signal),
-    deployments: (job, signal) => lookAtDeployments(handling, job, signal),
-    callback: (job, signal) => callBack(deps, job, signal),
-    report: (job, signal) => runReport(handling, job, signal),
-    run: (job, signal) => advanceRun(handling, job, signal),
-    incident: (job) => incidentJob(handling, job),
-    "check-alerts": () => checkAlerts(deps),
-    schedule: (job) => scheduleDue(handling, job),
     duplicates: (job) => endDuplicates(handling, job.request),
     "follow-up": (job) => askFollowUp(handling, job.request),
   };
+}
+
+/** A job of a feature that this bot lacks fails, and so stays in the store. */
+function featureJobs(handling: Handling): Dispatch["jobs"] {
+  const handlerOf = (kind: JobKind): JobHandler => {
+    const run = firstOf(handling.deps, ({ jobs }) => jobs?.[kind]);
+    if (run === undefined) return () => Promise.reject(new Error(`no feature handles “${kind}” jobs`));
+    return (job, signal) => run(handling, job, signal);
+  };
+  return Object.fromEntries(allJobKinds.map((kind) => [kind, handlerOf(kind)])) as Dispatch["jobs"];
 }
 
 /** Where no other process can be at work, what a dead one was doing is looked up now, and not when its lease is over. */

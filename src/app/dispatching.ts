@@ -3,15 +3,14 @@
 import { randomBytes } from "node:crypto";
 import { auditView } from "../audit/view.ts";
 import { verbs } from "../commands/index.ts";
-import { isHalt } from "../core/records/halt.ts";
 import type { Policy } from "../core/policy/policy.ts";
+import { isHalt } from "../core/records/halt.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { lentPeople } from "../dispatch/decide/lent-people.ts";
-import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
-import { scheduleThings } from "../features/runbooks/store-schedule.ts";
+import { firstOf } from "../dispatch/hooks.ts";
 import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
-import { withCallers } from "../features/approval-service/effect.ts";
+import { onShiftPeople } from "../identity/on-call/on-shift-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
 import { permalink } from "../integrations/slack/home.ts";
@@ -19,11 +18,12 @@ import { slackRooms } from "../integrations/slack/rooms/open.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import { setDiffTagKey } from "../kubernetes/redact-diff.ts";
-import { onShiftPeople } from "../identity/on-call/on-shift-people.ts";
 import { keptKey } from "../store/keys.ts";
 import { openStatements } from "./approval-service.ts";
 import type { Base } from "./base.ts";
 import { clusterNamesIn } from "./cluster-names.ts";
+import { type Dispatch, makeDispatch } from "./dispatch.ts";
+import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
 import { keptChanges } from "./kept-changes.ts";
 import type { Following } from "./live.ts";
@@ -61,7 +61,7 @@ export async function openDispatch(
   closing.add(() => manifests.close());
   const dispatch: Dispatch = makeDispatch(
     {
-      ...{ store: record.store, clock, random, log, manifests, config, inForce, policy: rules, verbs },
+      ...{ store: record.store, clock, random, log, manifests, config, inForce, policy: rules, verbs, features },
       clusters: operations.tracedClusters(clusters),
       ...{ people: base.knownOf(people), onCall, identity: identity.identity, channels: workspace.channels },
       temporary: [
@@ -69,7 +69,6 @@ export async function openDispatch(
         () => delegationThings({ store: record.store, clock }),
         () => freezeThings({ store: record.store, clock, log, policy: rules, freezesNow }),
         () => effectThings(systems.all),
-        () => scheduleThings(record.store),
       ],
       linkTo: (place) => permalink(workspace.reached.home, place),
       ...(identity.offerStepUp === null ? {} : { offerStepUp: identity.offerStepUp }),
@@ -81,7 +80,12 @@ export async function openDispatch(
       clusterNamesOf: options.clusterNamesOf ?? clusterNamesIn(config),
       accessTargets,
       systems,
-      effects: withCallers(systems.effects, () => dispatch.handling.deps),
+      effects: {
+        get(key) {
+          const { deps } = dispatch.handling;
+          return firstOf(deps, (one) => one.effectSystem?.(deps, key)) ?? systems.effects.get(key);
+        },
+      },
       statements: openStatements(base, identity),
       policyFile: policy.file,
       settingChanged: async (setting) => {

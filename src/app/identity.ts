@@ -1,8 +1,8 @@
 // Who people are: links laid over Slack's directory, and the way to make them where sign-in is configured.
 import { randomBytes } from "node:crypto";
 import type { IdentityConfig } from "../core/config/config.ts";
+import type { Route } from "../core/http/route.ts";
 import type { Person, Subject } from "../core/person.ts";
-import type { Clock } from "../core/ports/clock.ts";
 import type { Identity } from "../core/ports/identity.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
@@ -18,27 +18,10 @@ import { votePurpose } from "../dispatch/sign-in/vote.ts";
 import { makeLinkBook } from "../identity/book.ts";
 import { linkedPeople } from "../identity/people.ts";
 import type { Directory } from "../integrations/slack/directory.ts";
-import type { Route } from "../core/http/route.ts";
-import { signInRoutes } from "./web/sign-in.ts";
-import type { Base, Secrets } from "./base.ts";
+import type { Base, IdentitySecrets, Secrets } from "./base.ts";
 import { openOidcProviders } from "./oidc.ts";
 import type { Workspace } from "./slack.ts";
-
-/** Values of the environment variables that the configuration names. */
-export interface IdentitySecrets {
-  readonly providerClientSecret: string;
-  readonly slackClientSecret: string;
-}
-
-/** Opens both providers. A provider that is away is not an error here: `begin` says so each time. */
-export type OpenProviders = (of: {
-  readonly config: IdentityConfig;
-  readonly secrets: IdentitySecrets;
-  /** The workspace that the bot is in, and where Slack is when it is not at its own address. */
-  readonly slack: { readonly teamId: string; readonly apiUrl: string | null };
-  readonly clock: Clock;
-  readonly log: Log;
-}) => Promise<Providers>;
+import { signInRoutes } from "./web/sign-in.ts";
 
 export interface OpenedIdentity {
   /** Slack's directory with links laid over it. */

@@ -1,13 +1,13 @@
 // Who runs what is due: this process from its own store, or several by a queue that the environment names.
 import type { JobHandlers, Jobs } from "../core/ports/jobs.ts";
 import type { Store } from "../core/ports/store.ts";
-import type { Dispatch } from "./dispatch.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
 import { redisAddressIn } from "../jobs/bullmq/redis-address.ts";
 import { startEmbeddedJobs } from "../jobs/embedded.ts";
 import type { QueueSource } from "../jobs/queue.ts";
 import { startQueuedJobs } from "../jobs/queued.ts";
 import type { Base } from "./base.ts";
+import type { Dispatch } from "./dispatch.ts";
 
 /**
  * Redis where the environment names one, else the database where the store is in one, else none. Throws with the sentence for

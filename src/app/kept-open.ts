@@ -1,6 +1,6 @@
 // The bot over its starts: when what was accepted needs another one, it ends cleanly and starts anew by itself.
 import type { Log } from "../core/ports/log.ts";
-import type { Bot } from "./start-bot.ts";
+import type { Bot } from "./bot.ts";
 
 /** One start of it. */
 export interface OneRun extends Bot {

@@ -3,16 +3,16 @@
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { exportLines } from "../audit/export.ts";
 import { vkeyOf } from "../audit/note.ts";
+import type { Answering } from "../core/http/route.ts";
 import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
 import { approvalService } from "../core/records/statement.ts";
-import { controlPath, listenForControl, type Prunable } from "./server/control.ts";
-import { stoppedBy } from "./operations/ready.ts";
-import type { Answering } from "../core/http/route.ts";
-import { serveWeb } from "./server/serve.ts";
 import type { Base } from "./base.ts";
+import { stoppedBy } from "./operations/ready.ts";
 import type { Pruning } from "./pruning.ts";
 import type { KeptRecord } from "./record.ts";
+import { controlPath, listenForControl, type Prunable } from "./server/control.ts";
+import { serveWeb } from "./server/serve.ts";
 
 export async function listenForCommandLine(
   base: Base,

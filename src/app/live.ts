@@ -6,10 +6,10 @@ import type { OpenBroker } from "../core/ports/broker.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { OnCall } from "../core/ports/on-call.ts";
-import { systems } from "../integrations/index.ts";
-import { closeSystems, type OpenedSystems, openSystems } from "../integrations/system/open.ts";
 import { openOnCall } from "../identity/on-call/configured.ts";
 import { linkedShifts } from "../identity/on-call/linked-shifts.ts";
+import { systems } from "../integrations/index.ts";
+import { closeSystems, type OpenedSystems, openSystems } from "../integrations/system/open.ts";
 import type { Secrets } from "./base.ts";
 
 export interface Following {

@@ -2,7 +2,7 @@
 import { openProvider } from "../integrations/oidc/provider.ts";
 import { settingsOf } from "../integrations/oidc/settings.ts";
 import { slackSettings } from "../integrations/oidc/slack.ts";
-import type { OpenProviders } from "./identity.ts";
+import type { OpenProviders } from "./base.ts";
 
 /** Calls nothing yet. Throws for settings that can never work. */
 export const openOidcProviders: OpenProviders = async ({ config, secrets, slack, clock }) => {

@@ -4,12 +4,12 @@ import type { Config } from "../core/config/config.ts";
 import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
+import { checkedCallers } from "../features/approval-service/callers.ts";
+import { webhookToken } from "../features/incidents/webhook-token.ts";
 import { connect } from "../integrations/kubernetes/connect.ts";
-import { checkedCallers } from "./approval-service.ts";
 import type { Secrets } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 import { openConfigured } from "./live.ts";
-import { webhookToken } from "./webhook.ts";
 
 export interface OpenableIn {
   readonly secrets: Secrets;

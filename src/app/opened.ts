@@ -1,6 +1,6 @@
 // What is open already while a run of the bot is put together.
 import type { Checkpointer } from "../audit/checkpointer.ts";
-import type { BotOptions } from "./start-bot.ts";
+import type { BotOptions } from "./bot.ts";
 import type { ClockWatch } from "./clock-watch.ts";
 import type { OpenedIdentity } from "./identity.ts";
 import type { CommandLine } from "./listen.ts";

@@ -1,7 +1,7 @@
 // How the bot itself is watched: health, readiness and metrics on their own port, and the looks at its parts.
 import { hostname } from "node:os";
 import type { Checkpointer } from "../audit/checkpointer.ts";
-import type { AuditRecord } from "../core/records/audit.ts";
+import type { WebResponse } from "../core/http/route.ts";
 import type { Refusing } from "../core/parts.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
@@ -10,14 +10,17 @@ import type { Jobs } from "../core/ports/jobs.ts";
 import { noSpans, type Spans } from "../core/ports/spans.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Surface } from "../core/ports/surface.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
+import type { OpenClusters } from "../integrations/kubernetes/clusters.ts";
+import type { Connection } from "../integrations/slack/connect.ts";
+import type { OpenedSystems } from "../integrations/system/open.ts";
+import type { Base } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
+import { freeSpace } from "./free-space.ts";
 import { probesOf, type Watched } from "./health/probes.ts";
 import { systemsLook } from "./health/systems.ts";
 import { heard, posted, silent, type Traffic } from "./health/traffic.ts";
 import { type HealthWatch, watchHealth } from "./health/watch.ts";
-import type { OpenClusters } from "../integrations/kubernetes/clusters.ts";
-import type { Connection } from "../integrations/slack/connect.ts";
-import type { OpenedSystems } from "../integrations/system/open.ts";
 import { measuredStore, type StoreWatch } from "./metrics/measured-store.ts";
 import { measuredSurface } from "./metrics/measured-surface.ts";
 import { type Metrics, makeMetrics } from "./metrics/registry.ts";
@@ -25,13 +28,10 @@ import { type Sources, scrape } from "./metrics/scrape.ts";
 import { type Answers, listenForOperations } from "./operations/listen.ts";
 import { healthPath } from "./operations/messages.ts";
 import { readiness, type Standing } from "./operations/ready.ts";
-import type { WebResponse } from "../core/http/route.ts";
-import { type OpenTracing, openTracing } from "./tracing/open.ts";
-import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
-import type { Base } from "./base.ts";
-import { freeSpace } from "./free-space.ts";
 import type { Workspace } from "./slack.ts";
 import { tellOperators } from "./tell-operators.ts";
+import { type OpenTracing, openTracing } from "./tracing/open.ts";
+import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
 
 export interface Operations {
   readonly health: Health;

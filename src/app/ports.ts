@@ -1,57 +1,40 @@
 // The ports of verbs that are made of dispatch's own parts: requests, policy, catalogue.
 
+import { unreadable } from "../approvals/lifecycle/unreadable.ts";
 import { explain } from "../approvals/policy/explain.ts";
 import { mayEver } from "../approvals/policy/may-ever.ts";
+import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
 import { demandWords } from "../approvals/quorum/may-vote.ts";
 import { neededAtFirst, needWords } from "../approvals/quorum/needed.ts";
-import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
-import { unreadable } from "../approvals/lifecycle/unreadable.ts";
-import type { AnyAction } from "../core/verbs/action.ts";
 import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
-import type { Person } from "../core/person.ts";
-import { procedureIn } from "../core/records/plan.ts";
+import { roleOf } from "../core/kube/role.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import type { Tx } from "../core/ports/store.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { isCovered, isOver, type Request } from "../core/records/request.ts";
-import { roleOf } from "../core/kube/role.ts";
-import { grantsPort } from "../features/access/port.ts";
-import { campaignsPort } from "../features/access-reviews/port.ts";
-import { canariesPort } from "../features/canary/port.ts";
-import { checksPort } from "../features/checks/port.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
 import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
-import { readableIncidents } from "../features/incidents/readable.ts";
 import { readableSystems } from "../dispatch/decide/readable-systems.ts";
 import { couldCountersign, waitingOf } from "../dispatch/decide/standings.ts";
 import { typedIn, withIncidents } from "../dispatch/decide/with-incidents.ts";
 import type { Deps } from "../dispatch/deps.ts";
-import { drillsPort } from "../features/incidents/drills/port.ts";
 import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
 import { freezesPort } from "../dispatch/emergencies/freezes.ts";
-import { stopWatching, type Watchers } from "../dispatch/execute/verify.ts";
-import { followUpsPort } from "../features/incidents/follow-ups/port.ts";
-import type { Handling } from "../dispatch/handle.ts";
-import { incidentReportsPort } from "../features/incidents/reports/port.ts";
-import { incidentsPort } from "../features/incidents/port.ts";
+import { stopWatching } from "../dispatch/execute/verify.ts";
+import type { Handling, PortsFor, Watchers } from "../dispatch/handling.ts";
 import { entryOf } from "../dispatch/parse/usage.ts";
 import { wondered } from "../dispatch/plan/wondered.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
-import { proceduresPort } from "../features/runbooks/port.ts";
-import { stopRun } from "../features/runbooks/steer.ts";
-import { datasetsPort } from "../features/quality/port.ts";
 import { delegationsPort } from "../dispatch/request/delegations.ts";
 import { asHalted, haltNow } from "../dispatch/request/on-hold.ts";
 import { pastChangesPort } from "../dispatch/request/past-changes.ts";
 import { transition } from "../dispatch/request/transition.ts";
 
-/** What a verb is handed that this person asks for: the clusters are the person's, so no verb could act as anybody else. */
-export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" | "shows">) => Ports;
-
-export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Handling): PortsFor {
+export function actionPorts(handling: Handling): PortsFor {
+  const { deps, watchers } = handling;
   const { clock, manifests, people, onCall, audit, identity, policyFile, health, systems } = deps;
   const catalogue = { verbs: [...deps.verbs.values()].map(entryOf) };
   const shared = {
@@ -67,35 +50,26 @@ export function actionPorts(deps: Deps, watchers: Watchers, handling: () => Hand
     policyFile,
     catalogue,
     prices: (cluster: string) => deps.config.prices.find((one) => one.cluster === cluster) ?? null,
-    policy: policyView({ deps, portsFor: (person, action) => portsFor(person, action) }),
+    policy: policyView(handling),
     requests: requestsPort(deps, watchers),
     pastChanges: pastChangesPort(deps),
-    drills: drillsPort(deps),
     freezes: freezesPort(deps),
-    campaigns: campaignsPort(deps),
-    followUps: followUpsPort(deps),
-    incidentReports: incidentReportsPort(deps, handling),
-    incidents: incidentsPort(deps),
     breakGlass: breakGlassPort(deps),
-    procedures: proceduresPort({ deps, portsFor: (person, action) => portsFor(person, action) }),
   };
-  const portsFor: PortsFor = (person, { kind, name, shows = [] }) => {
+  const ofFeatures = deps.features.flatMap((feature) => feature.ports?.(handling) ?? []);
+  return (person, action) => {
+    const { kind, name, shows = [] } = action;
     const role = kind === "change" ? roleOf(name) : null;
     const clusters = deps.clusters.as({ kind: "person", person, role });
-    const readable = readableIncidents(deps, shared, person);
-    return {
+    const ports: Partial<Ports> = {
       ...shared,
-      // The other verbs change an incident, and store what they found.
-      ...(kind === "read" ? readable : { incidentReports: readable.incidentReports }),
-      canaries: canariesPort(deps, person),
-      checks: checksPort(deps, person),
-      datasets: datasetsPort(deps, person),
       systems: readableSystems(deps, person, { kind, name }),
-      grants: grantsPort(deps, () => ({ deps, portsFor, watchers })),
       clusters: shows.length === 0 ? clusters : readableClusters(deps, clusters, person),
     };
+    for (const portsOf of ofFeatures) Object.assign(ports, portsOf(person, action));
+    // A test checks that each port that a verb needs is there.
+    return ports as Ports;
   };
-  return portsFor;
 }
 
 function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
@@ -170,9 +144,8 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
       return { ...waiting, because: becauseLines(request, decision).join("\n") };
     },
     async cancel(id, by, reason) {
-      // Whoever cancels a runbook means its run, and not only the watching of it.
-      const also = async (tx: Tx, { plan }: Request): Promise<null> => {
-        if (procedureIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
+      const also = async (tx: Tx, request: Request): Promise<null> => {
+        for (const feature of deps.features) await feature.onCancel?.(deps, tx, request, by);
         return null;
       };
       const cancelled = await transition(deps, id, { kind: "cancel", by, reason }, { also });

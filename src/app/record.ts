@@ -7,12 +7,19 @@ import { Checkpointer } from "../audit/checkpointer.ts";
 import type { Signer } from "../audit/note.ts";
 import { openSigner, setPublicHalfAside } from "../audit/signer.ts";
 import { directoryWitness, type Witness } from "../audit/witness.ts";
+import {
+  acceptedKeys,
+  firstKeys,
+  type KeyName,
+  keyNames,
+  mustHaveKeys,
+  useUpAcceptance,
+} from "../core/files/lost-keys.ts";
 import { textAt } from "../core/json/json.ts";
 import { code, message } from "../core/messages/message.ts";
 import type { Store } from "../core/ports/store.ts";
 import { append } from "../dispatch/append.ts";
 import { plainEvent } from "../dispatch/record.ts";
-import { acceptedKeys, firstKeys, type KeyName, keyNames, mustHaveKeys, useUpAcceptance } from "../core/files/lost-keys.ts";
 import { hasRequests } from "../store/at-rest.ts";
 import { keptKey } from "../store/keys.ts";
 import { openStore } from "../store/open.ts";

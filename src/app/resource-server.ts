@@ -1,24 +1,22 @@
 // Whose agent it is: the bot as an OAuth 2.1 resource server of the company's provider, by the configuration in force.
-import type { AgentScope } from "../core/records/agent.ts";
 import { type AgentOAuth, resourceOf } from "../core/config/agent-oauth.ts";
 import type { IdentityConfig } from "../core/config/config.ts";
-import type { AccessTokens, Bearer } from "../core/ports/agents.ts";
+import { plain, type WebResponse } from "../core/http/route.ts";
+import type { AccessTokens } from "../core/ports/agents.ts";
 import type { Clock } from "../core/ports/clock.ts";
+import type { ResourceServer } from "../core/ports/resource-server.ts";
+import {
+  admitted,
+  lacking,
+  metadataOf,
+  metadataPaths,
+  type ProtectedResource,
+} from "../features/agents/protected-resource.ts";
 import { type Reach, reachOf } from "../integrations/oidc/access/reach.ts";
 import { openAccessTokens } from "../integrations/oidc/access/tokens.ts";
 import { settingsOf } from "../integrations/oidc/settings.ts";
-import { admitted, lacking, metadataOf, metadataPaths, type ProtectedResource } from "../features/agents/protected-resource.ts";
-import { plain, type Route, type WebResponse } from "../core/http/route.ts";
 import type { Base } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
-
-export interface ResourceServer {
-  /** The metadata. */
-  readonly routes: Route[];
-  /** Who asks, or the whole answer: it has `status`. With `query`, a token in the address is refused even beside a good header. */
-  bearerOf(headers: ReadonlyMap<string, string>, query?: URLSearchParams): Promise<Bearer | WebResponse>;
-  lacksScope(scope: AgentScope): WebResponse;
-}
 
 type Means = Pick<Base, "inForce" | "clock" | "log"> & { readonly secrets: Parameters<typeof identitySecrets>[1] };
 

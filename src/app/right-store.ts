@@ -2,9 +2,9 @@
 import type { Config } from "../core/config/config.ts";
 import type { Log } from "../core/ports/log.ts";
 import { hasStore, storedHead } from "../store/at-rest.ts";
-import type { AuditHead } from "../store/audit.ts";
 import { markMoved, movedFile, movedTo } from "../store/moved.ts";
 import type { ReachedDatabase } from "../store/postgres/open.ts";
+import type { AuditHead } from "../store/under-way.ts";
 
 export interface Stores {
   readonly config: Pick<Config, "dataDirectory" | "database">;

@@ -2,11 +2,11 @@
 import { restrictingGroups } from "../approvals/policy/restricting.ts";
 import { groupsBelow } from "../core/policy/groups.ts";
 import { isRefusal } from "../core/refusal.ts";
+import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
 import { type Reached, reachSlack, type SlackSettings } from "../integrations/slack/connect.ts";
 import { directChannels } from "../integrations/slack/direct-channels.ts";
 import { type Directory, makeDirectory } from "../integrations/slack/directory.ts";
 import { untilAnswered, type Waits } from "../integrations/slack/until-answered.ts";
-import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
 import type { Base } from "./base.ts";
 
 export interface Workspace {

@@ -1,38 +1,26 @@
 // Composition: config and secrets → adapters → dispatch → listening. The bot as one process.
 
 import { randomBytes } from "node:crypto";
-import { localClock } from "../core/time/system-clock.ts";
 import { isConfigErrors } from "../config/load.ts";
-import type { ConfigErrors } from "../config/problem.ts";
-import { mcpPath } from "../core/config/agent-oauth.ts";
 import type { Config } from "../core/config/config.ts";
-import type { RequestId } from "../core/ids.ts";
+import { type Answering, answering } from "../core/http/route.ts";
 import { firstRefusal, type Refusing } from "../core/parts.ts";
-import type { Person } from "../core/person.ts";
-import type { AccessTargets } from "../core/ports/access-targets.ts";
-import type { OpenBroker } from "../core/ports/broker.ts";
-import type { Clock } from "../core/ports/clock.ts";
-import type { ClusterNames } from "../core/ports/clusters.ts";
-import type { QueueState } from "../core/ports/jobs.ts";
-import type { Log } from "../core/ports/log.ts";
 import type { People } from "../core/ports/people.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
-import type { HandedOver } from "../features/access/hand-over.ts";
-import { pollDeployments } from "../features/deployments/job.ts";
-import type { Dispatch } from "./dispatch.ts";
+import { localClock } from "../core/time/system-clock.ts";
 import { guardedStore } from "../dispatch/privacy/guarded-store.ts";
 import { connectSlack } from "../integrations/slack/connect.ts";
 import { slackPath } from "../integrations/slack/http-receiver.ts";
-import type { Pace } from "../integrations/slack/outbox/pace.ts";
-import { openAgents } from "./agents.ts";
-import { serviceRoutes } from "./approval-service.ts";
-import { type Base, makeBell, type Secrets } from "./base.ts";
+import { type Base, makeBell } from "./base.ts";
+import type { Bot, BotOptions } from "./bot.ts";
 import { jumpRefusal, watchTheClock } from "./clock-watch.ts";
 import { makeClosing } from "./closing.ts";
 import { clockRefusal, queueDatabase, reachConfigured } from "./database.ts";
+import type { Dispatch } from "./dispatch.ts";
 import { openDispatch } from "./dispatching.ts";
-import { type OpenProviders, openIdentity } from "./identity.ts";
+import { features } from "./features.ts";
+import { openIdentity } from "./identity.ts";
 import { queueSource } from "./jobs.ts";
 import { keptOpen, type OneRun } from "./kept-open.ts";
 import { listenForCommandLine, serveRoutes } from "./listen.ts";
@@ -45,65 +33,16 @@ import { followOthers, nobodyElse } from "./others.ts";
 import { type KeeperSettings, openPolicy, type PolicyKeeper } from "./policy.ts";
 import { openPruning, schedulePruning } from "./pruning.ts";
 import { openRecord, recordStart, recordStop, startCheckpoints } from "./record.ts";
-import { scheduleReports } from "./reports.ts";
+import { openResourceServer } from "./resource-server.ts";
 import { takeSeat } from "./seat.ts";
-import { openWorkspace } from "./slack.ts";
-import { deploymentRoute, webhookRoute } from "./webhook.ts";
-import { startAnew } from "./when-idle.ts";
-import { startWorkers } from "./workers.ts";
 import { admissionRoutes } from "./server/admission-webhook.ts";
-import { type Answering, answering } from "../core/http/route.ts";
+import { openWorkspace } from "./slack.ts";
 import { steadyClock } from "./steady-clock.ts";
 import { readVersion } from "./version.ts";
+import { startAnew } from "./when-idle.ts";
+import { startWorkers } from "./workers.ts";
 
 export type { Secrets } from "./base.ts";
-
-export interface BotOptions {
-  readonly config: Config;
-  /** Reads the configuration file again; without it the policy that was handed in is all that the file offers. */
-  readonly reread?: () => Config | ConfigErrors;
-  readonly secrets: Secrets;
-  readonly log: Log;
-  readonly clock?: Clock;
-  /** Put over the accepted configuration; for tests of what a file could only say with more around it. */
-  readonly over?: (accepted: Config) => Config;
-  /** In place of what the configuration calls a linked person in a cluster; for tests. */
-  readonly clusterNamesOf?: (person: Person, cluster: string) => ClusterNames | null;
-  /** In place of the systems beside Kubernetes that the configuration names; for tests. */
-  readonly accessTargets?: AccessTargets;
-  /** In place of the NATS servers that the configuration names; for the demo and tests. */
-  readonly openBroker?: OpenBroker;
-  /** What is known of people beyond Slack's directory, put around it. */
-  readonly knownOf?: (directory: People) => People;
-  /** In place of the providers that the configuration names; for tests. */
-  readonly openProviders?: OpenProviders;
-  /** In place of Slack's documented pace; to measure what the bot does where Slack does not hold it up. */
-  readonly pace?: Pace;
-}
-
-export interface Bot {
-  /** Where it listens for Slack in HTTP mode, and for sign-in pages in both; null where it does neither. */
-  readonly port: number | null;
-  /** Where health, readiness and metrics are told; null where the port was taken. */
-  readonly operationsPort: number | null;
-  /** Every path that it answers on either port. `:id` stands for any one part. */
-  readonly paths: readonly string[];
-  /** Resolves with Slack's reason when the connection ended for good. */
-  readonly ended: Promise<string>;
-  /** The kubeconfig of a token grant, for its holder, once. Whoever calls it has asked for the holder's sign-in before. */
-  handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
-  /** Whether the queue of jobs does its work; without it due jobs are found in the store. */
-  queue(): QueueState;
-  /** Looks at the configuration file again: another policy is told of, and waits to be countersigned. */
-  reload(): Promise<void>;
-  /** Takes nothing more in, finishes or hands over what is under way, signs the log, and closes. Safe to call twice. */
-  stop(): Promise<void>;
-  /**
-   * The same for a replica among others: it says that it is not ready, and still takes what arrives until whoever sends it has
-   * noticed.
-   */
-  leave(): Promise<void>;
-}
 
 /**
  * Throws when the store is in use or unwritable, when Slack refuses the token, when a configured channel is not there, or when
@@ -209,11 +148,14 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   });
   base.closing.add(() => following.close());
   const start = startAnew(base, record.store);
+  const configureFeatures = async (): Promise<void> => {
+    for (const feature of features)
+      await feature.onConfig?.({ ...base, store: record.store, systems: following.systems });
+  };
   const accepted = async (): Promise<void> => {
     await policy.refresh();
     following.follow();
-    await pollDeployments({ ...base, store: record.store, systems: following.systems });
-    await scheduleReports(base, record.store);
+    await configureFeatures();
     if (policy.startsAnew() !== null) start.whenIdle();
   };
   const again = { links: identity.readLinks, settings: accepted };
@@ -234,22 +176,18 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   base.closing.add(() => dispatch.stop());
   const pruning = openPruning(base, { record, checkpointer, auditChannel: workspace.channels.audit, sealedBecause });
   opening.commandLine.tellsOf(pruning);
-  await pollDeployments({ ...base, store: record.store, systems: following.systems });
   await schedulePruning(base, record.store);
-  await scheduleReports(base, record.store);
+  await configureFeatures();
   const { pace } = opening.options;
   const jobs = startWorkers(base, { record, workspace, identity, dispatch, operations, queue, pruning, pace });
-  const agents = openAgents(base, dispatch, identity.accountOf);
-  const routes = [
-    ...identity.routes,
-    ...agents.routes,
-    ...admissionRoutes(dispatch.handling.deps),
-    webhookRoute(base, dispatch),
-    deploymentRoute(dispatch),
-    ...serviceRoutes(base, dispatch),
-  ];
+  const { handling } = dispatch;
+  const context = { ...base, handling, resourceServer: openResourceServer(base), accountOf: identity.accountOf };
+  const served = features.flatMap((feature) => feature.serve?.(context) ?? []);
+  const endpoints = served.flatMap(({ endpoint }) => endpoint ?? []);
+  const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...served.flatMap((one) => one.routes)];
   const routed = answering(routes, base.log);
-  const answer: Answering = (request, response) => agents.answer(request, response) || routed(request, response);
+  const answer: Answering = (request, response) =>
+    endpoints.some((one) => one.answer(request, response)) || routed(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
   const isOneOfSome = base.database !== null && workspace.reached.mode === "socket";
   const seat = isOneOfSome ? await takeSeat({ ...base, store: record.store }) : null;
@@ -258,7 +196,7 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   base.closing.add(() => connection.stop());
   const port = connection.mode === "socket" ? await serveRoutes(base, answer) : connection.port;
   // Before the listener closes, so that whoever waits for a plan is answered.
-  base.closing.add(agents.stop);
+  for (const { stop } of endpoints) base.closing.add(stop);
   const operationsPort = await operations.serving({
     store: record.store,
     workspace,
@@ -284,7 +222,7 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   const { handOverKubeconfig } = dispatch;
   const ofSlack = connection.mode === "socket" ? [] : [slackPath];
   return {
-    paths: [...new Set([...routes.map(({ path }) => path), mcpPath, ...ofSlack, ...operations.paths])],
+    paths: [...new Set([...[...routes, ...endpoints].map(({ path }) => path), ...ofSlack, ...operations.paths])],
     ...{
       port,
       operationsPort,

@@ -1,13 +1,5 @@
 // The machine's time as it was at the start, carried on by what nobody can set: a jump of the wall clock makes nothing early or late.
-import type { Clock } from "../core/ports/clock.ts";
-
-/** What a machine offers: a time of day, which may be set, and two that only ever go on. */
-export interface MachineClock extends Clock {
-  /** In ms, since some moment; stands still while the machine is suspended. */
-  monotonic(): number;
-  /** In ms, since the machine's start; goes on while it is suspended, in steps of some hundredths of a second. */
-  uptime(): number;
-}
+import type { Clock, MachineClock } from "../core/ports/clock.ts";
 
 export interface SteadyClock extends Clock {
   /** How much later the machine's time of day is than this clock: nonzero once it was set. */

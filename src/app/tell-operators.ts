@@ -4,11 +4,11 @@ import { partName } from "../core/ports/health.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { isRefusal } from "../core/refusal.ts";
-import type { News } from "./health/step.ts";
-import { newsMessage } from "./health/words.ts";
 import { insist } from "../integrations/slack/insist.ts";
 import { postDirectly } from "../integrations/slack/outbox/direct.ts";
 import type { Base } from "./base.ts";
+import type { News } from "./health/step.ts";
+import { newsMessage } from "./health/words.ts";
 import type { Workspace } from "./slack.ts";
 
 type Tell = (news: readonly News[]) => Promise<void>;

@@ -1,11 +1,11 @@
 // What works by itself once the bot is open: messages leave, jobs run.
 import type { Jobs } from "../core/ports/jobs.ts";
-import type { Dispatch } from "./dispatch.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
 import type { QueueSource } from "../jobs/queue.ts";
 import type { Base } from "./base.ts";
+import type { Dispatch } from "./dispatch.ts";
 import { startJobs } from "./jobs.ts";
 import { holdOffice, ownOffice } from "./office.ts";
 import type { Opened } from "./opened.ts";

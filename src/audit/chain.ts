@@ -1,6 +1,7 @@
 // The hash chain: each record holds the hash of the one before, and its own over everything else it says.
-import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
+
 import { canonicalJson, type Digest, digestOfText } from "../core/json/digest.ts";
+import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
 
 /** Where a log stands: how many records it holds, and the newest one's hash ("" of an empty log). */
 export interface ChainHead {

@@ -1,8 +1,9 @@
 // Signs the log's head every minute or hundred records, and refuses when the log does not continue what was signed.
-import type { AuditEvent } from "../core/records/audit.ts";
+
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
+import type { AuditEvent } from "../core/records/audit.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Acceptance } from "./acceptance.ts";
 import { signCheckpoint } from "./checkpoint.ts";

@@ -91,3 +91,9 @@ function noneYet(error: unknown): readonly string[] {
   if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
   throw error;
 }
+
+export interface CliResult {
+  readonly output: string;
+  /** 0: as it should be; 1: the log or proof is not whole; 2: the words or files were not what was needed. */
+  readonly exitCode: 0 | 1 | 2;
+}

@@ -1,12 +1,13 @@
 // `countersign audit WORDS`: what people did, from a log's lines alone, and whether that log is whole.
-import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
+
 import type { RequestId } from "../core/ids.ts";
 import { isJsonObject, listAt } from "../core/json/json.ts";
-import { readDuration } from "../core/verbs/params.ts";
 import { plainText, plainTime } from "../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditQuestion } from "../core/ports/requests.ts";
+import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
-import type { CliResult } from "./cli.ts";
+import { readDuration } from "../core/verbs/params.ts";
+import type { CliResult } from "./cli-inputs.ts";
 import { type Flags, type Inputs, NotUsable } from "./cli-inputs.ts";
 import { searchRecords } from "./told/search.ts";
 import { type Lines, verifyLog } from "./verify.ts";

@@ -2,19 +2,13 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseOptions } from "../core/text/cli-options.ts";
 import { parseRequestId } from "../core/ids.ts";
-import { type AuditCliDefaults, type Flags, Inputs, NotUsable, options } from "./cli-inputs.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { type AuditCliDefaults, type CliResult, type Flags, Inputs, NotUsable, options } from "./cli-inputs.ts";
 import { searchLines } from "./cli-search.ts";
 import { checkTlogProof } from "./proof.ts";
 import { proveRequest } from "./prove.ts";
 import { verifyLog } from "./verify.ts";
-
-export interface CliResult {
-  readonly output: string;
-  /** 0: as it should be; 1: the log or proof is not whole; 2: the words or files were not what was needed. */
-  readonly exitCode: 0 | 1 | 2;
-}
 
 export const auditUsage = `countersign audit WORDS        [--since 7d] [--until 1d] [--limit N] [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR]
 countersign audit verify       [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR]

@@ -1,6 +1,7 @@
 // One line of a log: a whole record, or what is left of one whose words were pruned.
-import type { AuditRecord } from "../core/records/audit.ts";
+
 import { canonicalJson } from "../core/json/digest.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
 import { chainStart, hashedAgain } from "./chain.ts";
 import { leafHash } from "./tree.ts";
 

@@ -1,6 +1,7 @@
 // The Merkle tree over the store's log: reads what is new, checks the chain and the prunings on the way.
-import type { AuditRecord } from "../core/records/audit.ts";
+
 import type { Store, StoredLine } from "../core/ports/store.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
 import { Altered, BlockTree, blockRecords, type ReadLeaves } from "./block-tree.ts";
 import { chainStart } from "./chain.ts";
 import { entryOf, firstPlace, type Place, placeAfter, prunedLeaf } from "./entry.ts";

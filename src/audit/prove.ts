@@ -1,6 +1,7 @@
 // Proofs for one request: each of its records with a tlog-proof against the newest checkpoint that covers it.
-import type { AuditRecord } from "../core/records/audit.ts";
+
 import type { RequestId } from "../core/ids.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import { prunedLeaf } from "./entry.ts";
 import type { Verifier } from "./note.ts";

@@ -2,8 +2,8 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import type { RandomBytes } from "../core/ids.ts";
 import { keptOnce } from "../core/files/kept-once.ts";
+import type { RandomBytes } from "../core/ids.ts";
 import { isKeyName, parseVkey, type Signer, verifierOf, vkeyOf } from "./note.ts";
 
 export interface SignerFiles {

@@ -2,7 +2,8 @@
 import { digestOf } from "../core/json/digest.ts";
 import { at, type JsonObject } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
-import { type Change, type ObjectChange, objectChanges } from "../core/records/plan.ts";
+import type { ObjectChange } from "../core/records/object-change.ts";
+import { type Change, objectChanges } from "../core/records/plan.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { briefValue } from "./words.ts";
 

@@ -9,18 +9,10 @@ import { visible } from "../core/text/visible.ts";
 import { tagOf } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
 import { textDiff } from "../kubernetes/text-diff.ts";
+import type { EffectView } from "./change-view.ts";
 import { membershipView } from "./membership.ts";
 import { statementView } from "./statement.ts";
-import type { ChangeView } from "./view.ts";
 import { briefValue, valueText } from "./words.ts";
-
-/** What of an effect is told while it is carried out. */
-export interface EffectView extends ChangeView {
-  /** For the record of what is about to be sent. */
-  readonly sends: string;
-  /** Once it was read back. */
-  readonly reached: string;
-}
 
 /** Of a system's identity beside the clusters' uids. */
 export const systemKey = (system: string): string => `system/${system}`;

@@ -1,8 +1,9 @@
 // What a plan's calls amount to in the basic verbs: an eviction is `delete`, a new image is `set image`, whichever verb makes it.
 import { at, type Json } from "../core/json/json.ts";
 import { exactName } from "../core/kube/kube.ts";
-import type { Invocation, Plan, PreviewedChange, TypedObject } from "../core/records/plan.ts";
 import type { Implied, Place } from "../core/policy/policy.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import type { Invocation, Plan, TypedObject } from "../core/records/plan.ts";
 import type { VerbTraits } from "../core/verbs/verb-traits.ts";
 import { imagesIn } from "../kubernetes/images-in.ts";
 import { placeOf, placesOfChange } from "./object-places.ts";

@@ -2,7 +2,7 @@
 import type { HeldMembership } from "../core/records/access.ts";
 import type { Becoming } from "../core/records/membership.ts";
 import { visible } from "../core/text/visible.ts";
-import type { EffectView } from "./effect.ts";
+import type { EffectView } from "./change-view.ts";
 
 export function membershipView(change: HeldMembership & Becoming): EffectView {
   const { target, role, member, before, after } = change;

@@ -3,10 +3,10 @@
 import { createHmac } from "node:crypto";
 import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
-import type { PreviewedChange } from "../core/records/plan.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { boundContent } from "./bound.ts";
-import type { Identities, Under } from "./view.ts";
+import type { Identities, Under } from "./change-view.ts";
 
 export function objectContent(change: PreviewedChange, under: Under): Json {
   const { call } = change;

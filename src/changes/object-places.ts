@@ -2,8 +2,8 @@
 import { canonicalJson } from "../core/json/digest.ts";
 import { at } from "../core/json/json.ts";
 import { type KubeObject, labelsOf, type ObjectRef } from "../core/kube/kube.ts";
-import type { PreviewedChange } from "../core/records/plan.ts";
 import type { Place } from "../core/policy/policy.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
 import { executorsAskedBy } from "../kubernetes/spark/executors-asked.ts";
 
 type Seen = Pick<PreviewedChange, "object" | "operation" | "before" | "after" | "labels" | "deploys">;

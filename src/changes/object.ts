@@ -1,12 +1,12 @@
 // A change of one Kubernetes object, as people, the policy and the digest see it.
 import { fullName } from "../core/kube/kube.ts";
-import type { PreviewedChange } from "../core/records/plan.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { sidesOf } from "../kubernetes/left-out.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
+import type { ChangeView, Told } from "./change-view.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
-import type { ChangeView, Told } from "./view.ts";
 import { briefValue, signOf, valueText } from "./words.ts";
 
 export function objectView(change: PreviewedChange): ChangeView {

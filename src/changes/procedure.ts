@@ -4,13 +4,13 @@ import { shortDigest } from "../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { Part, Text } from "../core/messages/message.ts";
 import { time } from "../core/messages/message.ts";
-import { durationText } from "../core/verbs/params.ts";
 import { plainTime } from "../core/messages/plain-text.ts";
 import type { Place } from "../core/policy/policy.ts";
 import type { ApprovedStep, ProcedureChange, Repeat, Step } from "../core/records/procedure.ts";
 import { visible } from "../core/text/visible.ts";
+import { durationText } from "../core/verbs/params.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
-import type { ChangeView } from "./view.ts";
+import type { ChangeView } from "./change-view.ts";
 
 /** So many steps are read on a phone; the attached file has all. */
 const stepsShown = 12;

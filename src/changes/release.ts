@@ -1,10 +1,12 @@
 // A change of a Helm release, as people, the policy and the digest see it.
-import type { ReleaseChange } from "../core/records/helm.ts";
+
 import { fullName } from "../core/kube/kube.ts";
-import { type PreviewedChange, shownOf } from "../core/records/plan.ts";
+import type { ReleaseChange } from "../core/records/helm.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import { shownOf } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
+import type { ChangeView } from "./change-view.ts";
 import { objectView } from "./object.ts";
-import type { ChangeView } from "./view.ts";
 import { signOf } from "./words.ts";
 
 export function releaseView(change: ReleaseChange): ChangeView {

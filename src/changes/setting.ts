@@ -1,15 +1,15 @@
 // A change of the bot's own settings: a halt is on or off; of anything else the lines that change are shown.
 
 import { digestOf } from "../core/json/digest.ts";
-import { isHalt } from "../core/records/halt.ts";
 import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../core/json/json.ts";
 import { type Part, time } from "../core/messages/message.ts";
-import type { SettingChange } from "../core/records/plan.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
+import { isHalt } from "../core/records/halt.ts";
+import type { SettingChange } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
 import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
-import type { ChangeView } from "./view.ts";
+import type { ChangeView } from "./change-view.ts";
 import { moreInDiff } from "./words.ts";
 
 export function settingView(change: SettingChange): ChangeView {

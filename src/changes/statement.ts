@@ -4,7 +4,7 @@ import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core
 import type { Part } from "../core/messages/message.ts";
 import type { EffectChange } from "../core/records/plan.ts";
 import { escapeOf, visible } from "../core/text/visible.ts";
-import type { EffectView } from "./effect.ts";
+import type { EffectView } from "./change-view.ts";
 import { moreInDiff, valueText } from "./words.ts";
 
 const linesShown = 30;

@@ -1,7 +1,7 @@
 // Values and names of changes as people read them.
 import { isEviction } from "../core/kube/kube.ts";
 import type { Part } from "../core/messages/message.ts";
-import type { ObjectChange } from "../core/records/plan.ts";
+import type { ObjectChange } from "../core/records/object-change.ts";
 import { visible } from "../core/text/visible.ts";
 
 const signs = { create: "+ create", update: "~ change", delete: "- delete" } as const;

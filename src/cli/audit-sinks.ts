@@ -1,14 +1,14 @@
 // Where `audit export --to` sends the log: the words of the destination, and what the environment gives for it.
 
 import { hostname } from "node:os";
+import { headersIn } from "../app/tracing/open.ts";
 import type { LogSink } from "../audit/shipping.ts";
-import { systemClock } from "../core/time/system-clock.ts";
 import { readLimited } from "../core/files/read-limited.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
 import { connectSyslog } from "../integrations/syslog/connection.ts";
 import { framed, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
-import { headersIn } from "../app/tracing/open.ts";
 import { WrongWords } from "./words.ts";
 
 const forms = "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";

@@ -1,13 +1,13 @@
 // `countersign audit`: through the running bot, else from the store itself, else from the files that are named.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { movedText, whyWrongStore } from "../app/right-store.ts";
+import { findBot, type RunningBot } from "../app/server/control-client.ts";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { linesIn } from "../audit/files.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import type { Config } from "../core/config/config.ts";
-import { movedText, whyWrongStore } from "../app/right-store.ts";
-import { findBot, type RunningBot } from "../app/server/control-client.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
 import { hasStore, isInUse, isSnapshot, storedLines } from "../store/at-rest.ts";
 import { movedTo } from "../store/moved.ts";
 import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/at-rest.ts";

@@ -2,11 +2,11 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { systemClock } from "../core/time/system-clock.ts";
+import { readVersion } from "../app/version.ts";
 import type { Config } from "../core/config/config.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { keptKey } from "../store/keys.ts";
-import { readVersion } from "../app/version.ts";
 import { openLog } from "./log.ts";
 
 export interface OpenedClusters {

@@ -1,8 +1,9 @@
 // The database that a command of the command line works on, where the environment names one.
-import { localClock } from "../core/time/system-clock.ts";
-import type { Config } from "../core/config/config.ts";
+
 import { databaseOptions } from "../app/database.ts";
-import type { PostgresOptions } from "../store/postgres/open.ts";
+import type { Config } from "../core/config/config.ts";
+import { localClock } from "../core/time/system-clock.ts";
+import type { PostgresOptions } from "../store/postgres/single-connection.ts";
 import { readDatabaseUrl } from "./settings.ts";
 
 export type NamedDatabase = Pick<PostgresOptions, "settings" | "name" | "local">;

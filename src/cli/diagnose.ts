@@ -1,9 +1,10 @@
 // `countersign diagnose`: what is wrong, on a terminal, also when Slack is down.
-import { systemClock } from "../core/time/system-clock.ts";
+
 import { seeDiagnosis } from "../commands/cluster/diagnose.ts";
 import { verbs } from "../commands/index.ts";
-import type { Target } from "../core/verbs/params.ts";
 import { isRefusal } from "../core/refusal.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import type { Target } from "../core/verbs/params.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { systems } from "../integrations/index.ts";

@@ -1,14 +1,14 @@
 // A diagnosis as lines on a terminal, and as JSON for machines; the shape is described in docs/reference/cli.md.
 
 import type { Seen } from "../commands/cluster/diagnose.ts";
-import { commandOf } from "../commands/diagnose/gather/command.ts";
-import { checksOf, checksTitle } from "../commands/diagnose/gather/tell-apart.ts";
-import type { JsonObject } from "../core/json/json.ts";
-import { visible } from "../core/text/visible.ts";
 import { risksToTell } from "../commands/diagnose/diagnose.ts";
 import type { Next } from "../commands/diagnose/finding.ts";
+import { commandOf } from "../commands/diagnose/gather/command.ts";
+import { checksOf, checksTitle } from "../commands/diagnose/gather/tell-apart.ts";
 import { keyOf } from "../commands/diagnose/named.ts";
 import type { Ranked } from "../commands/diagnose/rank.ts";
+import type { JsonObject } from "../core/json/json.ts";
+import { visible } from "../core/text/visible.ts";
 
 /** Grows by members; one that goes or changes its meaning raises it. */
 const version = 1;

@@ -1,11 +1,13 @@
 // `countersign doctor`: looks at everything the bot stands on, changes nothing, and says how to fix what is wrong.
 
-import { systemClock } from "../core/time/system-clock.ts";
+import { findBot } from "../app/server/control-client.ts";
+import { readVersion } from "../app/version.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import type { Config } from "../core/config/config.ts";
 import { redact } from "../core/secrets/secrets.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { examineCluster } from "../integrations/kubernetes/examine.ts";
 import { makeClients } from "../integrations/slack/clients.ts";
 import { makeDirectory } from "../integrations/slack/directory.ts";
@@ -13,8 +15,6 @@ import { type Examined, examine } from "../integrations/slack/examine.ts";
 import { whereAmI } from "../integrations/slack/home.ts";
 import { patientApi } from "../integrations/slack/patient-api.ts";
 import { rememberingApi } from "../integrations/slack/remembering-api.ts";
-import { findBot } from "../app/server/control-client.ts";
-import { readVersion } from "../app/version.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { checkAccepted } from "./doctor/accepted.ts";

@@ -1,7 +1,6 @@
 // `countersign login`: a token from the company's provider for `countersign mcp`. It needs no configuration of the bot.
 
-import { type AgentScope, agentScopes } from "../core/records/agent.ts";
-import { resourceOf } from "../core/config/agent-oauth.ts";
+import { type AgentScope, agentScopes, resourceOf } from "../core/config/agent-oauth.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
 import { offerOf, originOf, printable, type SignInOffer, Trouble } from "./agent/bot.ts";

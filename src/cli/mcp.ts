@@ -12,7 +12,8 @@ export const mcp: CliRun = async (argv, env) => {
   if (positionals.length > 1) throw new WrongWords("Name one bot at most.");
   const credentials = credentialsOf(positionals[0], env);
   const tell = (line: string): void => void process.stderr.write(`${line}\n`);
-  if (process.stdin.isTTY) tell("This speaks MCP: let your agent start it (docs/integrations/agents.md). Ctrl-C ends it.");
+  if (process.stdin.isTTY)
+    tell("This speaks MCP: let your agent start it (docs/integrations/agents.md). Ctrl-C ends it.");
   const client = new StdioServerTransport();
   void toldToEnd().then(() => client.close());
   await relay(client, credentials, tell);

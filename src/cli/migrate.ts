@@ -1,7 +1,7 @@
 // `countersign migrate`: brings the tables of a PostgreSQL database to this version, or shows what it would do.
 
-import { systemClock } from "../core/time/system-clock.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { examineDatabase } from "../store/postgres/examine.ts";
 import { migrateDatabase, pendingMigrations } from "../store/postgres/migrate-alone.ts";
 import type { CliRun } from "./commands.ts";

@@ -1,9 +1,9 @@
 // `countersign operator`: prints the manifest of an operator that comes with the kit, or runs it.
 
 import { stringify } from "yaml";
-import { systemClock } from "../core/time/system-clock.ts";
-import { BrokerFailure } from "../core/ports/broker.ts";
 import { readLimited } from "../core/files/read-limited.ts";
+import { BrokerFailure } from "../core/ports/broker.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import type { Adapter } from "../operator-kit/adapter.ts";
 import { adapters } from "../operator-kit/adapters/index.ts";
 import { manifestOf, type ServeOptions, serveOperator } from "../operator-kit/index.ts";

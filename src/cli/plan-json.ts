@@ -3,8 +3,8 @@ import { explain } from "../approvals/policy/explain.ts";
 import { needWords } from "../approvals/quorum/needed.ts";
 import { changeView } from "../changes/view.ts";
 import type { JsonObject } from "../core/json/json.ts";
-import type { Plan } from "../core/records/plan.ts";
 import type { Decision } from "../core/policy/policy.ts";
+import type { Plan } from "../core/records/plan.ts";
 import type { MadePlan } from "./plan-make.ts";
 
 export function asPlanJson({ plan, decision, caveats }: MadePlan): JsonObject {

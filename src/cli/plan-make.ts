@@ -2,22 +2,22 @@
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { changeView } from "../changes/view.ts";
-import { systemClock } from "../core/time/system-clock.ts";
 import { verbs } from "../commands/index.ts";
-import type { AnyAction } from "../core/verbs/action.ts";
 import type { Config } from "../core/config/config.ts";
-import { groupsAbove } from "../core/policy/groups.ts";
-import { noIncidents } from "../core/records/incident-powers.ts";
 import { humanOf, type Person } from "../core/person.ts";
-import type { Plan } from "../core/records/plan.ts";
+import { groupsAbove } from "../core/policy/groups.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import { noEffects } from "../core/ports/effects.ts";
 import type { Ports } from "../core/ports/index.ts";
 import { noPastChanges } from "../core/ports/past-changes.ts";
+import { noIncidents } from "../core/records/incident-powers.ts";
+import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
-import type { Parsed } from "../dispatch/parse/parse.ts";
+import type { Parsed } from "../dispatch/parse/parsed.ts";
 import { prepare } from "../dispatch/plan/prepare.ts";
 import { questionAbout } from "../dispatch/plan/question.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";

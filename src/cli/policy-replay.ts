@@ -1,15 +1,15 @@
 // `countersign policy replay`: the requests of the record, decided by the file's policy instead.
 
+import { findBot } from "../app/server/control-client.ts";
 import { type Replay, type Replayed, Replaying } from "../approvals/simulate/replay.ts";
 import { prunedSeq } from "../audit/entry.ts";
 import { linesIn, linesOf } from "../audit/files.ts";
-import { systemClock } from "../core/time/system-clock.ts";
-import type { AuditRecord } from "../core/records/audit.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import type { Config } from "../core/config/config.ts";
-import { readDuration } from "../core/verbs/params.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
-import { findBot } from "../app/server/control-client.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import { readDuration } from "../core/verbs/params.ts";
 import { linesAtRest } from "./audit.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { WrongWords } from "./words.ts";

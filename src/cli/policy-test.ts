@@ -4,13 +4,13 @@ import { dirname, resolve } from "node:path";
 import { explain } from "../approvals/policy/explain.ts";
 import { type CaseResult, runCase } from "../approvals/simulate/policy-cases.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import type { Config } from "../core/config/config.ts";
-import type { PolicyCase } from "../core/policy/policy-case.ts";
-import { visible } from "../core/text/visible.ts";
 import { readLimited } from "../core/files/read-limited.ts";
-import { loadCases } from "./policy-tests/cases.ts";
+import type { PolicyCase } from "../core/policy/policy-case.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { visible } from "../core/text/visible.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
+import { loadCases } from "./policy-tests/cases.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { WrongWords } from "./words.ts";
 

@@ -3,20 +3,20 @@
 import { explain } from "../approvals/policy/explain.ts";
 import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
-import { systemClock } from "../core/time/system-clock.ts";
 import type { Problem } from "../config/problem.ts";
 import { suggested, suggestion } from "../config/suggestion.ts";
-import { ciResults } from "../core/records/ci.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import type { Config } from "../core/config/config.ts";
-import { severities } from "../core/records/incident.ts";
 import { assurances } from "../core/person.ts";
 import type { Supposition } from "../core/policy/policy-case.ts";
 import type { RiskKind } from "../core/policy/risk.ts";
+import { ciResults } from "../core/records/ci.ts";
+import { severities } from "../core/records/incident.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import { casesContext, questionFor } from "./policy-question.ts";
 import { readGiven } from "./policy-tests/given.ts";
 import type { GivenPerson, Given as Written } from "./policy-tests/schema.ts";
-import { casesContext, questionFor } from "./policy-question.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { WrongWords } from "./words.ts";
 

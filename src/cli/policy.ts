@@ -1,10 +1,10 @@
 // `countersign policy …`: its words, and `check`, the configuration with all its errors at once.
 
 import { checkPolicy } from "../approvals/lint/check.ts";
-import { systemClock } from "../core/time/system-clock.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import type { CliRun } from "./commands.ts";
 import { problem } from "./output.ts";
 import { replayPolicy } from "./policy-replay.ts";

@@ -1,19 +1,19 @@
 // `countersign rbac`: prints the RBAC objects of one cluster, for kubectl apply; nothing is changed.
 
-import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
-import { systemClock } from "../core/time/system-clock.ts";
+import { readVersion } from "../app/version.ts";
 import { verbs } from "../commands/index.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import type { AccountConfig, ClusterConfig, Config, ImpersonationConfig } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { roleOf } from "../core/kube/role.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
 import { examineCluster } from "../integrations/kubernetes/examine.ts";
 import { enforcementObjects } from "../kubernetes/enforcement.ts";
 import { type BotAccount, type ListedKind, type RbacInput, rbacObjects } from "../kubernetes/rbac.ts";
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";
 import { exactYaml } from "../kubernetes/yaml-text.ts";
-import { readVersion } from "../app/version.ts";
 import type { CliRun } from "./commands.ts";
 import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac-enforce.ts";
 import { configFile, readConfig } from "./settings.ts";

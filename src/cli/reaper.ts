@@ -1,17 +1,17 @@
 // `countersign reaper`: ends access that was granted for a time, whether the bot runs or not.
 import { existsSync } from "node:fs";
-import { systemClock } from "../core/time/system-clock.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
-import type { ClusterConfig } from "../core/config/config.ts";
-import { readDuration } from "../core/verbs/params.ts";
-import type { Log } from "../core/ports/log.ts";
-import { isRefusal } from "../core/refusal.ts";
-import { connect } from "../integrations/kubernetes/connect.ts";
-import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
-import { type Reaper, reapOnce, startReaper } from "../features/access/reaper/reap.ts";
-import { answering, plain } from "../core/http/route.ts";
 import { serveWeb } from "../app/server/serve.ts";
 import { readVersion } from "../app/version.ts";
+import type { ClusterConfig } from "../core/config/config.ts";
+import { answering, plain } from "../core/http/route.ts";
+import type { Log } from "../core/ports/log.ts";
+import { isRefusal } from "../core/refusal.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import { readDuration } from "../core/verbs/params.ts";
+import { type Reaper, reapOnce, startReaper } from "../features/access/reaper/reap.ts";
+import { connect } from "../integrations/kubernetes/connect.ts";
+import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { toldToEnd } from "./told-to-end.ts";

@@ -1,14 +1,14 @@
 // `countersign risk`: what is dangerous about manifests, without asking any cluster.
 
 import { riskFactsOf } from "../approvals/risks/risks.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
 import { asClusterName } from "../core/ids.ts";
 import { type JsonObject, textAt } from "../core/json/json.ts";
 import type { Kind } from "../core/kube/kube.ts";
-import type { PreviewedChange } from "../core/records/plan.ts";
-import type { ManifestDocument } from "../core/ports/manifests.ts";
-import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
+import type { ManifestDocument } from "../core/ports/manifests.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import type { CliRun } from "./commands.ts";

@@ -1,14 +1,14 @@
 // The configuration and the secrets that a command runs with.
 
 import { isDeepStrictEqual } from "node:util";
+import { loadContext } from "../app/load-context.ts";
+import type { Secrets } from "../app/start-bot.ts";
 import { checkPolicy } from "../approvals/lint/check.ts";
 import { isConfigErrors, loadConfig } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { RunbookFiles } from "../config/runbook-files.ts";
 import type { Config, PolicyCheck } from "../core/config/config.ts";
 import { mebibyte, readLimited } from "../core/files/read-limited.ts";
-import { loadContext } from "../app/load-context.ts";
-import type { Secrets } from "../app/start-bot.ts";
 import { runbookFilesBeside } from "./runbook-directory.ts";
 
 export function configFile(given: string | undefined, env: NodeJS.ProcessEnv): string {

@@ -1,10 +1,11 @@
 // `countersign start`: the bot, until it is told to stop.
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../core/time/system-clock.ts";
-import { parseOptions } from "../core/text/cli-options.ts";
+import type { Bot } from "../app/bot.ts";
+import { startBot } from "../app/start-bot.ts";
 import type { Log } from "../core/ports/log.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
-import { type Bot, startBot } from "../app/start-bot.ts";
 import type { CliRun } from "./commands.ts";
 import { faultExitCode, lastFault } from "./last-fault.ts";
 import { openLog } from "./log.ts";

@@ -1,9 +1,10 @@
 // `help`: the few commands that everybody needs, all others by topic, or one of them with examples.
-import { defineRead } from "../core/verbs/action.ts";
+
 import { code, message, type Part, type Piece } from "../core/messages/message.ts";
-import { optionalRest } from "../core/verbs/params.ts";
 import type { VerbEntry } from "../core/ports/requests.ts";
 import { refuse } from "../core/refusal.ts";
+import { defineRead } from "../core/verbs/action.ts";
+import { optionalRest } from "../core/verbs/params.ts";
 import { isReplaced } from "../core/verbs/verb-words.ts";
 
 export const help = defineRead({

@@ -1,8 +1,9 @@
 // All verbs: these lists are the list of the bot's powers.
 
-import type { AnyAction } from "../core/verbs/action.ts";
 import { approvalService } from "../core/records/statement.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
+import { statement } from "../features/approval-service/model/verb.ts";
 import { sections, systems } from "../integrations/index.ts";
 import { access } from "./access/index.ts";
 import { accessReviewVerbs } from "./access-reviews/index.ts";
@@ -26,7 +27,6 @@ import { rolloutVerbs } from "./rollouts/index.ts";
 import { runbookVerbs } from "./runbooks/index.ts";
 import { secretVerbs } from "./secrets/index.ts";
 import { sparkVerbs } from "./spark/index.ts";
-import { statement } from "../features/approval-service/model/verb.ts";
 import { trafficVerbs } from "./traffic/index.ts";
 import { upgradeVerbs } from "./upgrades/index.ts";
 

@@ -1,7 +1,7 @@
 // Raw configuration held to the schema: every error at once, in words.
 import type { ErrorObject, ValidateFunction } from "ajv";
-import type { Json, JsonObject } from "../core/json/json.ts";
 import type { Section } from "../core/config/settings.ts";
+import type { Json, JsonObject } from "../core/json/json.ts";
 import { configValidator } from "./config-validator.ts";
 import { type Path, type Problem, shown } from "./problem.ts";
 import { configSchemaWith } from "./schema.ts";

@@ -1,6 +1,7 @@
 // Checks that several definitions share: what a JSON Schema cannot say.
-import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
+
 import type { Check, Problem } from "../core/config/settings.ts";
+import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 
 /** The 31st of February is parsed as a day of March: what comes back must be what was written. */
 function isMoment(text: string): boolean {

@@ -1,8 +1,8 @@
 // Which parts of the file need approval when they change: who counts, with which rights, where, and how long the evidence lasts.
 import type { Config } from "../core/config/config.ts";
+import type { Section } from "../core/config/settings.ts";
 import { canonicalJson } from "../core/json/digest.ts";
 import { type JsonObject, mapAt } from "../core/json/json.ts";
-import type { Section } from "../core/config/settings.ts";
 import { configSchemaWith } from "./schema.ts";
 import { meaningOf, withNewNames } from "./written.ts";
 

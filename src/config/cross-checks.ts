@@ -1,7 +1,7 @@
 // What is wrong between sections: names that another one does not have, and settings that need another section.
 import type { Config } from "../core/config/config.ts";
-import { listAt, textAt } from "../core/json/json.ts";
 import type { Problem } from "../core/config/settings.ts";
+import { listAt, textAt } from "../core/json/json.ts";
 import { listed, within } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";

@@ -1,9 +1,11 @@
 // Kinds of values that several sections have, and checks that they share.
+
+import * as s from "../core/config/settings.ts";
 import { asClusterName, asGroupName, type GroupName } from "../core/ids.ts";
 import { isJsonObject, textAt } from "../core/json/json.ts";
 import { assurances } from "../core/person.ts";
-import type { ReasonRule, WeeklyWindow } from "../core/policy/policy.ts";
-import * as s from "../core/config/settings.ts";
+import type { ReasonRule } from "../core/policy/match.ts";
+import type { WeeklyWindow } from "../core/policy/policy.ts";
 import { weekdayNumber, weekdays } from "../core/time/weekdays.ts";
 import { isZone } from "../core/time/zone.ts";
 import { isRealDay, isRealMoment, unless, unlessText } from "./checks.ts";

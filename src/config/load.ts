@@ -1,9 +1,9 @@
 // The configuration file's text → the typed configuration, or every error with its line.
 
 import type { Config, PolicyCheck, PolicyFacts } from "../core/config/config.ts";
+import type { Section } from "../core/config/settings.ts";
 import { at, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { Refusal } from "../core/refusal.ts";
-import type { Section } from "../core/config/settings.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
 import { checkShape } from "./checked.ts";
 import { completed, withCountersigned } from "./countersigned.ts";

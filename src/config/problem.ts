@@ -1,9 +1,10 @@
 // What is wrong with a configuration: where, what came, and what would be right.
+
+import type { Problem } from "../core/config/settings.ts";
 import type { Json } from "../core/json/json.ts";
 import { maskFields } from "../core/secrets/secret-fields.ts";
 import { isHarmless, isPlainName, isSecretName } from "../core/secrets/secret-names.ts";
 import { redact } from "../core/secrets/secrets.ts";
-import type { Problem } from "../core/config/settings.ts";
 
 export type { Problem };
 export type Path = Problem["path"];

@@ -1,9 +1,9 @@
 // What the bot runs with: the sections as they are read, in the words of the rest of the program.
 import type { Config } from "../core/config/config.ts";
-import { type Digest, digestOf } from "../core/json/digest.ts";
-import { mappedClaims } from "../core/kube/impersonation-claims.ts";
-import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { readSetting, type Section } from "../core/config/settings.ts";
+import { type Digest, digestOf } from "../core/json/digest.ts";
+import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
+import { mappedClaims } from "../core/kube/impersonation-claims.ts";
 import { countersignedIn } from "./countersigned.ts";
 import { configSchemaWith, configuration } from "./schema.ts";
 import { accessConfig } from "./sections/access.ts";

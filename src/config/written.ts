@@ -1,7 +1,8 @@
 // Walks what is written along its definition: old names of keys, what no schema can say, and what a file means in the end.
+
+import { check, oldName, type Problem, type Schema } from "../core/config/settings.ts";
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json } from "../core/json/json.ts";
-import { check, oldName, type Problem, type Schema } from "../core/config/settings.ts";
 import { keysIn, within } from "./checks.ts";
 import type { Path } from "./problem.ts";
 

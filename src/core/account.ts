@@ -1,9 +1,9 @@
 // Accounts: under whose name the bot does what nobody typed. By themselves they only read.
 import type { AccountConfig } from "./config/config.ts";
 import { asHumanId } from "./ids.ts";
+import { approvedPrefix } from "./kube/role.ts";
 import type { Person } from "./person.ts";
 import { type Refusal, refuse } from "./refusal.ts";
-import { approvedPrefix } from "./kube/role.ts";
 
 /** As rules name it in `subjects`, and records as its id; no member id of Slack looks so. */
 export const accountPrefix = "account:";

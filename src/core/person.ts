@@ -1,8 +1,8 @@
 // Who somebody is: a Slack account, the human behind it, and how sure we are.
-import type { Agent } from "./records/agent.ts";
-import type { Loan } from "./records/delegation.ts";
-import type { GroupName, HumanId } from "./ids.ts";
+
+import type { DelegationId, GroupName, HumanId } from "./ids.ts";
 import { asHumanId } from "./ids.ts";
+import type { Agent } from "./records/agent.ts";
 
 /** A Slack account's key. Names and e-mail addresses are for showing, never for deciding. */
 export interface SlackAccount {
@@ -111,4 +111,22 @@ export function refOf(person: Person): PersonRef {
 /** To be spread into whatever else stands for the same asker. */
 export function agentIn({ agent }: { readonly agent?: Agent }): { readonly agent?: Agent } {
   return agent === undefined ? {} : { agent };
+}
+
+/** What one delegation gives its delegate now: the delegator's rights as they are now, never as they were. */
+export interface Loan {
+  readonly delegation: DelegationId;
+  /** Whose right it is: whatever they ask for or wrote, their delegate cannot countersign by it. */
+  readonly by: PersonRef;
+  /** Other ids of theirs (`Person.alsoKnownAs`), under which they may have asked or voted before. Absent: none. */
+  readonly alsoKnownAs?: readonly HumanId[];
+  /** How surely the delegator is known now. */
+  readonly assurance: Assurance;
+  /** Those of the lent groups that the delegator is in now, directly. */
+  readonly groups: readonly GroupName[];
+  /** Those of `groups` that the delegator is known to be in too weakly for the top tiers. */
+  readonly weakGroups: readonly GroupName[];
+  /** Not in `groups`: lent ones that only a too old sign-in says the delegator is in. By these one may still deny. */
+  readonly lapsedGroups?: readonly GroupName[];
+  readonly until: number;
 }

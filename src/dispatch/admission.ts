@@ -1,15 +1,15 @@
 // A cluster asks whether a write is part of an approved plan that is running now.
 
 import { isDeepStrictEqual } from "node:util";
-import type { ReleaseChange } from "../core/records/helm.ts";
 import { parseRequestId } from "../core/ids.ts";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { at, mapAt, textAt } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import { pathOf } from "../core/kube/kube.ts";
-import type { PreviewedChange } from "../core/records/plan.ts";
-import { objectChanges } from "../core/records/plan.ts";
 import type { Store } from "../core/ports/store.ts";
+import type { ReleaseChange } from "../core/records/helm.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import { objectChanges } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TimedChange } from "../core/records/timed.ts";
 import { withoutAllocated } from "../kubernetes/allocated.ts";

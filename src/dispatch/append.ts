@@ -1,6 +1,7 @@
 // An audit record and its line for the audit channel, in one transaction.
-import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
+
 import type { Tx } from "../core/ports/store.ts";
+import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
 import { redactJson } from "../core/secrets/secrets.ts";
 import { auditLine } from "./render/audit-line.ts";
 

@@ -1,16 +1,15 @@
 // Who asks a command, where and how, as verbs are told it.
 
-import type { Asking } from "../core/verbs/action.ts";
-import { escapedText } from "../core/verbs/command-text.ts";
 import type { Person } from "../core/person.ts";
 import type { Channel } from "../core/ports/people.ts";
 import type { CommandInput } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
+import type { Asking } from "../core/verbs/context.ts";
 import type { Deps } from "./deps.ts";
-import { incidentForCommand, type OfChannel } from "./privacy/channel-incident.ts";
-import { isAnsweredToAll } from "../features/incidents/record/of-queries.ts";
 import { commandText } from "./parse/command-text.ts";
-import type { Parsed } from "./parse/parse.ts";
+import type { Parsed } from "./parse/parsed.ts";
+import { incidentForCommand, isAnsweredToAll, type OfChannel } from "./privacy/channel-incident.ts";
 import { privateRefusal } from "./privacy/words.ts";
 
 export async function askingOf(

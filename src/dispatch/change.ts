@@ -1,20 +1,20 @@
 // A command that changes something: it is planned, decided, and becomes a request or a dry run.
 
-import { neededAtFirst } from "../approvals/quorum/needed.ts";
-import { decidePolicy } from "../approvals/policy/policy.ts";
 import { frozenBy } from "../approvals/freezes/set-freezes.ts";
-import { askerName } from "../core/records/agent.ts";
+import { decidePolicy } from "../approvals/policy/policy.ts";
+import { neededAtFirst } from "../approvals/quorum/needed.ts";
 import { newRequestId } from "../core/ids.ts";
-import { changesOnlySettings, type Plan, settingChanges } from "../core/records/plan.ts";
 import { asDiff, type Decision, type Freeze, type Policy, type Question } from "../core/policy/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { askerName } from "../core/records/agent.ts";
+import { changesOnlySettings, type Plan, settingChanges } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { append } from "./append.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { waitingOf } from "./decide/standings.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
-import type { Handling, Understood } from "./handle.ts";
+import type { Handling, Understood } from "./handling.ts";
 import { commandText } from "./parse/command-text.ts";
 import { conflictForm } from "./parse/forms.ts";
 import { lockedChanges } from "./plan/lock-keys.ts";

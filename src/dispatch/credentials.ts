@@ -1,15 +1,15 @@
 // Refuses what holds a credential, and reports who sent which kind of it. The text itself is never recorded.
 
-import { escapedText } from "../core/verbs/command-text.ts";
-import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import type { Person } from "../core/person.ts";
 import type { CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import { redact } from "../core/secrets/secrets.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
 import { append } from "./append.ts";
 import type { Deps } from "./deps.ts";
 import { isFirst } from "./once.ts";
-import type { Parsed } from "./parse/parse.ts";
+import type { Parsed } from "./parse/parsed.ts";
 import { plainText } from "./parse/words.ts";
 import { plainEvent } from "./record.ts";
 

@@ -1,15 +1,14 @@
 // What dispatch is made of: the ports it works through, handed in by main.
 
-import type { TemporaryThing } from "../core/records/access.ts";
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import type { RandomBytes } from "../core/ids.ts";
+import type { ClusterNames } from "../core/kube/access.ts";
 import type { Message } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
-import type { PlannedSetting } from "../core/records/plan.ts";
 import type { Policy, StepUp } from "../core/policy/policy.ts";
 import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
-import type { ClusterNames, Clusters } from "../core/ports/clusters.ts";
+import type { Clusters } from "../core/ports/clusters.ts";
 import type { Effects } from "../core/ports/effects.ts";
 import type { FreezesNow } from "../core/ports/freezes.ts";
 import type { Health } from "../core/ports/health.ts";
@@ -26,9 +25,12 @@ import type { Statements } from "../core/ports/statements.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { VoteInput } from "../core/ports/surface.ts";
 import type { Systems } from "../core/ports/systems.ts";
-import type { Refusal } from "../core/refusal.ts";
+import type { TemporaryThing } from "../core/records/access.ts";
+import type { PlannedSetting } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
-import type { Verbs } from "./parse/parse.ts";
+import type { Refusal } from "../core/refusal.ts";
+import type { Feature } from "./feature.ts";
+import type { Verbs } from "./parse/parsed.ts";
 import type { LinkTo } from "./render/digest.ts";
 
 export interface Deps {
@@ -58,6 +60,7 @@ export interface Deps {
   readonly freezesNow: FreezesNow;
   readonly policyFile: PolicyFile;
   readonly verbs: Verbs;
+  readonly features: readonly Feature[];
   readonly audit: AuditView;
   /** What a linked person is called in a cluster; null while they have not signed in, and so nothing is granted to them. */
   readonly clusterNamesOf: (person: Person, cluster: string) => ClusterNames | null;

@@ -1,57 +1,35 @@
 // One command from its text to its answer: who is it, what is meant, may they, then read or ask.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
-import type { Asking, OwnForm } from "../core/verbs/action.ts";
-import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { Person } from "../core/person.ts";
-import type { Ports } from "../core/ports/index.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { credentialRefusal } from "../core/secrets/credentials.ts";
+import type { OwnForm } from "../core/verbs/action.ts";
+import type { Asking } from "../core/verbs/context.ts";
 import { askingOf } from "./asking.ts";
 import { change } from "./change.ts";
-import { rememberNow } from "../features/checks/remember.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { whyNeverLet } from "./decide/never-let.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
-import type { Executing } from "./execute/executing.ts";
-import { asFinding, noteQuery } from "../features/incidents/record/of-queries.ts";
+import type { Handling, Understood } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import { manifestForm } from "./parse/forms.ts";
-import type { Invoked } from "./parse/invoke.ts";
 import { withNextCommand } from "./parse/next-command.ts";
-import { type Parsed, parse } from "./parse/parse.ts";
+import { parse } from "./parse/parse.ts";
+import type { Parsed } from "./parse/parsed.ts";
 import { placeContext } from "./parse/place.ts";
-import type { PlaceContext } from "./parse/resolve.ts";
 import { respelled } from "./parse/respell.ts";
+import type { PlaceContext } from "./parse/target-query.ts";
 import { only } from "./plan/prepare.ts";
 import { questionOfOwn } from "./plan/question.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/words.ts";
-import type { PersonRate } from "./rate.ts";
 import { deniedCommand, readAs } from "./read.ts";
-import type { ReadLog } from "./reads.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
 import { invokeTyped } from "./rollback-way.ts";
-
-export interface Handling extends Executing {
-  readonly reads: ReadLog;
-  readonly commandRate: PersonRate;
-  /** Kinds of credentials that a text holds outside of Secret objects; never the values. */
-  readonly credentialsIn: (text: string) => Promise<readonly string[]>;
-}
-
-export interface Understood {
-  readonly input: CommandInput;
-  readonly person: Person;
-  /** As this person may use them. */
-  readonly ports: Ports;
-  readonly parsed: Parsed;
-  readonly invoked: Invoked;
-  readonly asking: Asking;
-  readonly context: PlaceContext;
-}
 
 /** `parsed` is the text already taken apart, where the caller had to look at it. */
 export async function handle(
@@ -166,13 +144,12 @@ async function documentOf(
 }
 
 async function read(handling: Handling, understood: Understood): Promise<Reply> {
-  const answer = asFinding(await readAs(handling, understood), understood.asking);
+  const { deps } = handling;
+  let answer = await readAs(handling, understood);
+  for (const { afterRead } of deps.features)
+    if (afterRead !== undefined) answer = await afterRead(deps, understood, answer);
   if (isRefusal(answer)) return refusal(answer);
-  noteQuery(handling.deps, understood.asking, understood.parsed, answer);
-  // An account's findings are remembered where its answer is posted.
-  const isOwn = answer.remember !== undefined && understood.person.runsAs === undefined;
-  const said = isOwn ? await rememberNow(handling.deps, answer) : answer;
-  return { kind: "message", message: said, audience: understood.asking.isShared ? "channel" : "asker" };
+  return { kind: "message", message: answer, audience: understood.asking.isShared ? "channel" : "asker" };
 }
 
 async function own(handling: Handling, understood: Understood): Promise<Reply> {

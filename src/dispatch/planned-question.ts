@@ -1,17 +1,19 @@
 // `can-i` about one object: the command is planned, so the answer is the one that the command would get.
-import type { Asking } from "../core/verbs/action.ts";
+
 import { newRequestId } from "../core/ids.ts";
 import { exactName } from "../core/kube/kube.ts";
 import type { Question } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import type { Wondered } from "../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import type { Asking } from "../core/verbs/context.ts";
 import { rolloutResource } from "../kubernetes/argo-rollout.ts";
 import { whyNeverLet } from "./decide/never-let.ts";
-import type { Executing } from "./execute/executing.ts";
+import type { Executing } from "./handling.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
-import { type Parsed, parse, type Verbs } from "./parse/parse.ts";
-import type { PlaceContext } from "./parse/resolve.ts";
+import { parse } from "./parse/parse.ts";
+import type { Parsed, Verbs } from "./parse/parsed.ts";
+import type { PlaceContext } from "./parse/target-query.ts";
 import { questionAbout } from "./plan/question.ts";
 import { invokeTyped, planTyped } from "./rollback-way.ts";
 

@@ -3,7 +3,8 @@ import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, refuse } from "../core/refusal.ts";
-import { type Handling, handle } from "./handle.ts";
+import { handle } from "./handle.ts";
+import type { Handling } from "./handling.ts";
 import { look } from "./request/looking.ts";
 import { isOwnCard, readCardValue, withdraw, withdrawnMessage } from "./vote/vote.ts";
 

@@ -1,19 +1,19 @@
 // A command that only reads: the policy is asked about what it looks at, then it is answered.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
-import type { SystemPlace } from "../core/verbs/action.ts";
 import { fullName } from "../core/kube/kube.ts";
 import type { Message } from "../core/messages/message.ts";
-import type { Target } from "../core/verbs/params.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { isRefusal } from "../core/refusal.ts";
+import type { SystemPlace } from "../core/verbs/context.ts";
+import type { Target } from "../core/verbs/params.ts";
 import type { Denial } from "./decide/denied.ts";
 import { denied } from "./decide/denied.ts";
 import { withLapsedNote } from "./decide/lapsed.ts";
-import type { Handling, Understood } from "./handle.ts";
+import type { Handling, Understood } from "./handling.ts";
 import { only } from "./plan/prepare.ts";
 import { questionOfRead } from "./plan/question.ts";
-import { portsWithRequests, readPorts, withLeftOut } from "./privacy/read-ports.ts";
+import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
 import { Sight } from "./privacy/sight.ts";
 
 type Reading = Pick<Understood, "person" | "ports" | "invoked" | "asking">;
@@ -45,9 +45,12 @@ async function lookedAt({ ports, invoked }: Reading): Promise<readonly (Target |
 
 /** Without what is private to others. */
 async function answerFor({ deps }: Handling, reading: Reading): Promise<Message | Refusal> {
-  if (!reading.invoked.action.needs.some((port) => portsWithRequests.includes(port))) return answerOf(reading);
+  if (!reading.invoked.action.needs.some((port) => returnsRequests(deps, port))) return answerOf(reading);
   const left = new Set<string>();
-  const answer = await answerOf({ ...reading, ports: readPorts(reading.ports, new Sight(deps, reading.asking), left) });
+  const answer = await answerOf({
+    ...reading,
+    ports: readPorts(deps, reading.ports, { sight: new Sight(deps, reading.asking), left }),
+  });
   return isRefusal(answer) ? answer : withLeftOut(answer, left);
 }
 

@@ -1,23 +1,8 @@
 // Reads are recorded too, in batches, and never wait for the disk.
-import type { Person } from "../core/person.ts";
 import { append } from "./append.ts";
 import type { Deps } from "./deps.ts";
+import type { ReadLog, ReadNote } from "./handling.ts";
 import { plainEvent } from "./record.ts";
-
-interface ReadNote {
-  readonly userId: string;
-  readonly agent: string | undefined;
-  readonly verb: string;
-  readonly channel: string;
-  readonly outcome: "ok" | "refused";
-  readonly at: number;
-}
-
-export interface ReadLog {
-  note(person: Person, verb: string, channel: string, outcome: ReadNote["outcome"]): void;
-  /** Writes what is gathered; called by a timer, when full, and before a clean end. */
-  flush(): Promise<void>;
-}
 
 /** So many reads make a record at once; fewer wait for the timer. */
 const full = 200;

@@ -1,7 +1,8 @@
 // Audit events as dispatch writes them.
-import type { AuditActor, AuditCode, AuditEvent } from "../core/records/audit.ts";
+
 import type { JsonObject } from "../core/json/json.ts";
 import { agentIn, type Person } from "../core/person.ts";
+import type { AuditActor, AuditCode, AuditEvent } from "../core/records/audit.ts";
 import type { Request } from "../core/records/request.ts";
 
 export function actorOf(person: Person): AuditActor {

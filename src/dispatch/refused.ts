@@ -5,10 +5,10 @@ import type { Question } from "../core/policy/policy.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { append } from "./append.ts";
-import type { Handling } from "./handle.ts";
+import type { Handling } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
-import type { Parsed } from "./parse/parse.ts";
+import type { Parsed } from "./parse/parsed.ts";
 import { privacyOf } from "./privacy/commands.ts";
 import { plainEvent } from "./record.ts";
 

@@ -1,20 +1,20 @@
 // A typed `rollback` goes through the workload's owner where that works. The request is then one of the owner's verb, with that verb's rights.
 
 import { placesOfChange } from "../changes/object-places.ts";
-import { provenOwner } from "../kubernetes/live/owners.ts";
-import { readLive } from "../kubernetes/live/live.ts";
-import { releaseIn } from "../core/records/helm.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
-import { target } from "../core/verbs/params.ts";
-import type { Plan } from "../core/records/plan.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
+import { releaseIn } from "../core/records/helm.ts";
+import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { target } from "../core/verbs/params.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { claimsOf } from "../kubernetes/gitops/claims.ts";
 import { appWay, helmWay, rolloutWay, type WayBack } from "../kubernetes/gitops/way-back.ts";
+import { readLive } from "../kubernetes/live/live.ts";
+import { provenOwner } from "../kubernetes/live/owners.ts";
 import { decideNow } from "./decide/decide-now.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
-import type { Executing } from "./execute/executing.ts";
+import type { Executing } from "./handling.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
 import { type Preparing, prepare } from "./plan/prepare.ts";

@@ -1,8 +1,8 @@
 // Whether a proven account and a proven subject may be linked, and what that does to links that are there.
 import type { Link, SlackAccount } from "../core/person.ts";
 import type { Authentication } from "../core/ports/identity-provider.ts";
-import { type Refusal, refuse } from "../core/refusal.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
+import { type Refusal, refuse } from "../core/refusal.ts";
 
 export interface LinkFacts {
   /** For a link that has to be made. */

@@ -1,7 +1,8 @@
 // Which groups somebody is in, from where, and what of that is too weak for the top tiers or too old for anything.
-import { groupsAbove } from "../core/policy/groups.ts";
+
 import type { GroupName } from "../core/ids.ts";
 import type { Assurance, Link } from "../core/person.ts";
+import { groupsAbove } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { GroupStanding } from "../core/ports/identity.ts";
 

@@ -1,7 +1,8 @@
 // Slack's directory with links laid over it: the human behind an account, how sure we are, and all their groups.
-import { groupsBelow } from "../core/policy/groups.ts";
+
 import type { GroupName } from "../core/ids.ts";
 import { humanOf, type Person, refOf } from "../core/person.ts";
+import { groupsBelow } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Member, People } from "../core/ports/people.ts";

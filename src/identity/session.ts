@@ -2,8 +2,8 @@
 import { timingSafeEqual } from "node:crypto";
 import type { SlackAccount } from "../core/person.ts";
 import type { Authentication, SignInSecrets } from "../core/ports/identity-provider.ts";
-import { type Refusal, refuse } from "../core/refusal.ts";
 import type { AccountLink, HalfSignIn, SignIn, SignInPurpose } from "../core/records/sign-in.ts";
+import { type Refusal, refuse } from "../core/refusal.ts";
 import { anewWords, doneWords } from "./anew.ts";
 
 /** Long enough for two sign-ins with a second factor on a phone. */

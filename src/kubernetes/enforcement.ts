@@ -1,9 +1,9 @@
 // Admission rules by which a cluster itself refuses the changes that did not come through the bot.
 
-import { grantLabel } from "../core/records/access.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
 import { approvedPrefix } from "../core/kube/role.ts";
+import { grantLabel } from "../core/records/access.ts";
 import type { ListedKind } from "./rbac.ts";
 
 export interface Enforcement {

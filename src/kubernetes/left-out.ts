@@ -1,8 +1,10 @@
 // The API server leaves zeros out of what it stores; where a change is shown, both sides say them: 4 → 0, never 4 → nothing.
-import { isBuiltInGroup } from "../core/policy/built-in-groups.ts";
+
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
-import { type PreviewedChange, type Shown, shownOf } from "../core/records/plan.ts";
+import { isBuiltInGroup } from "../core/policy/built-in-groups.ts";
+import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
+import { shownOf } from "../core/records/plan.ts";
 import { redactSide } from "./redact-diff.ts";
 
 /** Numbers and booleans of Kubernetes' own kinds that are `omitempty` and no pointers in Go: left out they are 0 or false. */

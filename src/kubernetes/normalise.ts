@@ -2,7 +2,7 @@
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
-import type { ObjectChange } from "../core/records/plan.ts";
+import type { ObjectChange } from "../core/records/object-change.ts";
 
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 

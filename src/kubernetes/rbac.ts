@@ -1,9 +1,9 @@
 // The RBAC objects that a cluster needs: the bot's own rights, and those that an approval gives.
 
-import type { AccessRule } from "../core/verbs/action.ts";
-import { appKinds } from "../core/kube/app.ts";
 import type { JsonObject } from "../core/json/json.ts";
+import { appKinds } from "../core/kube/app.ts";
 import { approvedGroup } from "../core/kube/role.ts";
+import type { AccessRule } from "../core/verbs/action.ts";
 import {
   clusterRole,
   clusterRoleBinding,

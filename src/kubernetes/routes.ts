@@ -1,6 +1,7 @@
 // Backends and weights of Gateway API's HTTPRoutes and Istio's VirtualServices. In both, a share is a weight divided by its rule's sum.
-import type { Split } from "../core/records/canary.ts";
+
 import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
+import type { Split } from "../core/records/canary.ts";
 
 export const routeResources = [
   { resource: "httproutes", group: "gateway.networking.k8s.io" },

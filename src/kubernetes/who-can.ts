@@ -1,6 +1,6 @@
 // Whom roles and bindings let do something, as the RBAC authorizer reads them (kubernetes plugin/pkg/auth/authorizer/rbac).
 import { type JsonObject, listAt, textAt } from "../core/json/json.ts";
-import type { Access } from "../core/ports/clusters.ts";
+import type { Access } from "../core/kube/access.ts";
 import { type RightsRule, rulesOf } from "../core/kube/rights.ts";
 
 export interface Holder {

@@ -1,6 +1,7 @@
 // Moves one run a step on: starts it, asks how it stands, or ends it. The only caller of an operator's three functions.
-import { oneLine } from "../core/text/one-line.ts";
+
 import type { Clock } from "../core/ports/clock.ts";
+import { oneLine } from "../core/text/one-line.ts";
 import { settled } from "./accept.ts";
 import type { Kept, Shelf } from "./kept.ts";
 import type { Call, Handle, Observed, Operator, Resource, Unknown } from "./operator.ts";

@@ -1,7 +1,8 @@
 // `countersign/operator-kit`: all that the author of an operator imports.
-import { systemClock } from "../core/time/system-clock.ts";
+
 import type { BrokerAddress } from "../core/ports/broker.ts";
 import type { Log } from "../core/ports/log.ts";
+import { systemClock } from "../core/time/system-clock.ts";
 import { openNats } from "../integrations/nats/broker.ts";
 import type { Operator } from "./operator.ts";
 import { type Served, serveOn } from "./serve.ts";

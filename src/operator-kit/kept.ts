@@ -1,7 +1,7 @@
 // What the kit keeps of each resource in its bucket. It outlives the process and the stream's duplicate window.
 
-import type { Broker } from "../core/ports/broker.ts";
 import { readJson } from "../core/json/read-json.ts";
+import type { Broker } from "../core/ports/broker.ts";
 import type { Handle } from "./operator.ts";
 import type { Place, State } from "./protocol.ts";
 

@@ -1,9 +1,10 @@
 // Serves an operator on a broker: takes commands, answers queries, and keeps looking at the runs that are under way.
-import { oneLine } from "../core/text/one-line.ts";
+
+import { severalAtOnce } from "../core/async/several-at-once.ts";
 import type { Broker } from "../core/ports/broker.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
-import { severalAtOnce } from "../core/async/several-at-once.ts";
+import { oneLine } from "../core/text/one-line.ts";
 import { afterCommand } from "./accept.ts";
 import { advance, needsWork, type Serving } from "./advance.ts";
 import { type Answering, answerTo } from "./answer.ts";

@@ -3,8 +3,8 @@ import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
-import type { AuditHead } from "./audit.ts";
 import type { Row } from "./messages.ts";
+import type { AuditHead } from "./under-way.ts";
 
 /** Whether a living process holds the data directory. Only asks: a lock of its own would keep a bot from starting. */
 export function isInUse(directory: string): boolean {

@@ -1,15 +1,10 @@
 // The audit log's rows: appended under a compare-and-set of the head's own row, and changed only by pruning.
-import type { AuditEvent, AuditFilter, AuditRecord } from "../core/records/audit.ts";
+
 import type { AuditReads, StoredLine } from "../core/ports/store.ts";
+import type { AuditEvent, AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import type { Database } from "./dialect.ts";
 import type { Statement } from "./messages.ts";
-import type { Transaction } from "./under-way.ts";
-
-/** How many records there are, and the newest one's hash; "" of an empty log. */
-export interface AuditHead {
-  readonly size: number;
-  readonly hash: string;
-}
+import type { AuditHead, Transaction } from "./under-way.ts";
 
 /** Chains an event to the log: `recordOf` and `lineOf` of `audit/chain.ts`, handed in by whoever composes. */
 export type SealRecord = (

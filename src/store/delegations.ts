@@ -1,7 +1,8 @@
 // Delegations as rows: made once, ended once.
-import type { Delegation } from "../core/records/delegation.ts";
+
 import type { DelegationId } from "../core/ids.ts";
 import type { DelegationReads } from "../core/ports/store.ts";
+import type { Delegation } from "../core/records/delegation.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 import type { Transaction } from "./under-way.ts";

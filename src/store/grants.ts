@@ -1,6 +1,7 @@
 // Grants as rows: the JSON document, and columns for what is searched by.
-import type { Grant } from "../core/records/access.ts";
+
 import type { GrantReads } from "../core/ports/store.ts";
+import type { Grant } from "../core/records/access.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 import type { Transaction } from "./under-way.ts";

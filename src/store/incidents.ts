@@ -1,10 +1,10 @@
 // Incidents, their timelines and their alerts as rows.
 
-import { fingerprintOf } from "../core/records/alert.ts";
 import type { RequestId } from "../core/ids.ts";
-import type { Incident, TimelineEntry } from "../core/records/incident.ts";
 import type { IncidentReads, KnownAlert } from "../core/ports/incidents.ts";
 import type { Tx } from "../core/ports/store.ts";
+import { fingerprintOf } from "../core/records/alert.ts";
+import type { Incident, TimelineEntry } from "../core/records/incident.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";

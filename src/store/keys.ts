@@ -1,8 +1,8 @@
 // The key that encrypts sensitive requests: made on first start, kept beside the database, never in it.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { RandomBytes } from "../core/ids.ts";
 import { keptOnce } from "../core/files/kept-once.ts";
+import type { RandomBytes } from "../core/ids.ts";
 
 const keyBytes = 32;
 

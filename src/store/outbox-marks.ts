@@ -1,9 +1,9 @@
 // What became of a message in hand: claimed, sent, put off or given up.
-import type { SentMessage } from "../core/records/outbox.ts";
+
 import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
+import type { SentMessage } from "../core/records/outbox.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Statement } from "./messages.ts";
-import type { OutboxOptions } from "./outbox.ts";
 import type { Transaction, Writes } from "./under-way.ts";
 
 /** Counted and changed in one statement each, under the lane: nothing comes in between. */
@@ -99,4 +99,11 @@ function newerOf(
   columns: { readonly claimed_until: 0 } | { readonly doubt_until: number },
 ) {
   return database.updateTable("outbox").set(columns).where("key", "=", key).where("living", "=", 1);
+}
+
+export interface OutboxOptions {
+  readonly holder: string;
+  /** Nobody else can have this store open: whoever has a claim besides the holder is dead. */
+  readonly exclusive: boolean;
+  readonly now: () => number;
 }

@@ -1,9 +1,9 @@
 // Messages on their way to Slack: put with what causes them, sent later, remembered by key.
 import { type RawBuilder, sql } from "kysely";
-import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { OutboxReads } from "../core/ports/store.ts";
+import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Database } from "./dialect.ts";
-import { outboxMarks } from "./outbox-marks.ts";
+import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
 import type { Transaction, Writes } from "./under-way.ts";
 
@@ -60,13 +60,6 @@ export function forgetCards(transaction: Transaction): void {
     sql: "DELETE FROM sent WHERE (channel, ts) IN (SELECT card_channel, card_ts FROM requests WHERE state = 'pending')",
     params: [],
   });
-}
-
-export interface OutboxOptions {
-  readonly holder: string;
-  /** Nobody else can have this store open: whoever has a claim besides the holder is dead. */
-  readonly exclusive: boolean;
-  readonly now: () => number;
 }
 
 export function outboxOn(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {

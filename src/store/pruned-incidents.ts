@@ -1,9 +1,9 @@
 // Which incidents retention may delete, and their deletion with all that belongs to them.
 
 import { sql } from "kysely";
+import type { OldIncident } from "../core/ports/pruning.ts";
 import type { Incident } from "../core/records/incident.ts";
 import type { Report } from "../core/records/incident-report.ts";
-import type { OldIncident } from "../core/ports/pruning.ts";
 import { bodies } from "./bodies.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { incidentReads, prunedCounter } from "./incidents.ts";

@@ -1,10 +1,10 @@
 // Requests as rows: the JSON document, and columns for what is searched by.
 
-import { proposalsOf } from "../core/records/agent.ts";
 import { fullName } from "../core/kube/kube.ts";
+import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
+import { proposalsOf } from "../core/records/agent.ts";
 import { asRead, asStored, type StoredPlan } from "../core/records/membership.ts";
 import { changedObjects, effectChanges } from "../core/records/plan.ts";
-import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { openStates, type Request, type RequestState } from "../core/records/request.ts";
 import { statementIn } from "../core/records/statement.ts";
 import { type Database, statementOf } from "./dialect.ts";

@@ -1,6 +1,7 @@
 // Reviews as rows: the JSON document, and columns for what is searched by.
-import type { Review } from "../core/records/break-glass.ts";
+
 import type { ReviewFilter, ReviewReads } from "../core/ports/store.ts";
+import type { Review } from "../core/records/break-glass.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 

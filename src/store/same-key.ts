@@ -1,7 +1,5 @@
 // The key that sensitive requests are encrypted with is remembered by its fingerprint: another one in its place is noticed at the start.
 import { createHash } from "node:crypto";
-import type { RandomBytes } from "../core/ids.ts";
-import type { Log } from "../core/ports/log.ts";
 import {
   acceptedKeys,
   acceptKeysFile,
@@ -11,6 +9,8 @@ import {
   putBackText,
   unfitText,
 } from "../core/files/lost-keys.ts";
+import type { RandomBytes } from "../core/ids.ts";
+import type { Log } from "../core/ports/log.ts";
 import { tokenOf } from "./grant-tokens.ts";
 import { requestsKey } from "./keys.ts";
 import type { Statement, StatementResult } from "./messages.ts";

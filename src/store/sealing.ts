@@ -2,7 +2,8 @@
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
-import type { EffectChange, Invocation, PlannedChange, PreviewedChange, Shown, Undo } from "../core/records/plan.ts";
+import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
+import type { EffectChange, Invocation, PlannedChange, Undo } from "../core/records/plan.ts";
 import { awaitsFollowUp, isOver, type Request } from "../core/records/request.ts";
 
 /** What leaves the request's JSON when its plan is sensitive. */

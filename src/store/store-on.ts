@@ -1,9 +1,9 @@
 // The store's port over one backend's reads and transactions: the same words on SQLite and on PostgreSQL.
 
 import type { RequestId } from "../core/ids.ts";
-import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
+import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
 import { append, auditReads, prune, type SealRecord } from "./audit.ts";
 import { readChanges } from "./changes.ts";

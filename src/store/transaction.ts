@@ -1,10 +1,11 @@
 // One transaction under way: writes that need no answer are kept back and travel with the next one that does.
 import { StoreUnavailable } from "../core/ports/store.ts";
-import { type AuditHead, headQuery } from "./audit.ts";
+import { headQuery } from "./audit.ts";
 import type { Batches } from "./batches.ts";
 import { type Database, databaseOn } from "./dialect.ts";
 import type { Link } from "./link.ts";
 import type { Statement, StatementResult } from "./messages.ts";
+import type { AuditHead } from "./under-way.ts";
 
 export class Transaction {
   /** For the store's `committed` listener, and for what is kept of the reader's answers. */

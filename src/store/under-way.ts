@@ -1,5 +1,4 @@
 // One transaction under way, as the queries see it: what each backend offers them.
-import type { AuditHead } from "./audit.ts";
 import type { Database } from "./dialect.ts";
 import type { Statement } from "./messages.ts";
 
@@ -20,4 +19,10 @@ export interface Writes {
   transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
   /** Resolves when what was begun before is committed or has failed. */
   settle(): Promise<void>;
+}
+
+/** How many records there are, and the newest one's hash; "" of an empty log. */
+export interface AuditHead {
+  readonly size: number;
+  readonly hash: string;
 }

@@ -1,10 +1,10 @@
 // One transaction after another, and group commit for those that only write without looking.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { StoreUnavailable } from "../core/ports/store.ts";
-import type { AuditHead } from "./audit.ts";
 import { Batches } from "./batches.ts";
 import type { Link } from "./link.ts";
 import { Transaction } from "./transaction.ts";
+import type { AuditHead } from "./under-way.ts";
 
 /**
  * Transactions are serialised. One whose statements need no answer never goes to the disk by itself: its statements join

@@ -1,9 +1,9 @@
 // A clock that was set is told in a message of its own: gathered with the lines of events, its words would not be in the summary.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { OutboxMessage } from "../../src/core/records/outbox.ts";
-import type { Store } from "../../src/core/ports/store.ts";
 import { jumpRefusal, watchTheClock } from "../../src/app/clock-watch.ts";
+import type { Store } from "../../src/core/ports/store.ts";
+import type { OutboxMessage } from "../../src/core/records/outbox.ts";
 import { eventually, HandClock } from "../support/hand-clock.ts";
 
 test("a jump and its end are told once each, apart from the lines of events", async () => {

@@ -1,11 +1,11 @@
 // What replicas know of each other: an office has one holder, changes are read again, a view that is too old denies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Clock } from "../../src/core/ports/clock.ts";
-import type { Changes, Store, Tx } from "../../src/core/ports/store.ts";
 import { holdOffice, ownOffice } from "../../src/app/office.ts";
 import { followOthers, nobodyElse } from "../../src/app/others.ts";
 import { type Seat, seats, takeSeat } from "../../src/app/seat.ts";
+import type { Clock } from "../../src/core/ports/clock.ts";
+import type { Changes, Store, Tx } from "../../src/core/ports/store.ts";
 import { manualClock, silent, temporaryStore } from "../store/samples.ts";
 
 const turns = async (): Promise<void> => {

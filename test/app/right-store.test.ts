@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { headOfRightStore, type Stores } from "../../src/app/right-store.ts";
 import { storedHead } from "../../src/store/at-rest.ts";
-import type { AuditHead } from "../../src/store/audit.ts";
 import { markMoved, movedTo } from "../../src/store/moved.ts";
+import type { AuditHead } from "../../src/store/under-way.ts";
 import { sampleEvent, silent, temporaryDirectory, temporaryStore } from "../store/samples.ts";
 
 const where = "db.example.com:5432/countersign";

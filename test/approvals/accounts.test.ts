@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { readPerson } from "../../src/features/access/model/grantee.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { accountPerson } from "../../src/core/account.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { whyNeverLet } from "../../src/dispatch/decide/never-let.ts";
+import { readPerson } from "../../src/features/access/model/grantee.ts";
 import { codeOf, makeOpening, makePerson, makePolicy, makeRule, standingsOf, start } from "./make.ts";
 import { ballot, context, everyone, pending } from "./scene.ts";
 

@@ -2,12 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { frozenBy } from "../../src/approvals/freezes/set-freezes.ts";
-import { agentsRule } from "../../src/core/records/agent.ts";
+import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Decision, Freeze, Policy, Question, Rule } from "../../src/core/policy/policy.ts";
+import { agentsRule } from "../../src/core/records/agent.ts";
 import type { IncidentFacts } from "../../src/core/records/incident-powers.ts";
-import type { Decision, Freeze, Match, Policy, Question, Rule } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, minute, votes } from "./make.ts";
 import { answers, isMet, requirement, world } from "./requirements.ts";

@@ -1,17 +1,17 @@
 // How surely somebody must be known for their approval to count, when voting and at the start.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { shows } from "../../src/approvals/quorum/assured.ts";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { type Standing, standingOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
-import { demandWords } from "../../src/approvals/quorum/may-vote.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { shows } from "../../src/approvals/quorum/assured.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { demandWords } from "../../src/approvals/quorum/may-vote.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Requirement, StepUp } from "../../src/core/policy/policy.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
 import { type Request, standingVotes } from "../../src/core/records/request.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import * as make from "./make.ts";
 import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import { allow, ann, asker, ballot, ben, claim, cleo, codes, context, everyone, pending, stranger } from "./scene.ts";

@@ -7,7 +7,8 @@ import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { questionOf } from "../../src/approvals/policy/question.ts";
 import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Asker, Match, Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Asker, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, start, votes } from "./make.ts";
 
 const person = (userId: string, groups: readonly string[] = [], more: Partial<Asker> = {}): Asker => ({

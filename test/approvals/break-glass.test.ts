@@ -1,14 +1,14 @@
 // Who may break the glass for what, who reviews it, and when the next use must wait.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkGlassReason, mayBreak } from "../../src/approvals/policy/break-glass.ts";
 import { reviewed, unreviewed } from "../../src/approvals/lifecycle/review.ts";
-import type { BreakGlass, Review } from "../../src/core/records/break-glass.ts";
+import { checkGlassReason, mayBreak } from "../../src/approvals/policy/break-glass.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Question } from "../../src/core/policy/policy.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
+import type { BreakGlass, Review } from "../../src/core/records/break-glass.ts";
 import type { Request } from "../../src/core/records/request.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import { sampleReview } from "../store/samples.ts";
 import { codeOf, makeMatch, makePerson, makePlace, makePlan, makeQuestion, opened } from "./make.ts";
 

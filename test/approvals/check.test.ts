@@ -8,7 +8,8 @@ import { pairProblems } from "../../src/approvals/lint/pairs.ts";
 import { neverReached } from "../../src/approvals/lint/reach.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asClusterName, asGroupName } from "../../src/core/ids.ts";
-import type { Match, Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Rule } from "../../src/core/policy/policy.ts";
 import { makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
 const someVerbs = fc.constantFrom<readonly string[]>([], ["scale"], ["scale", "apply"], ["s*"], ["*"]);

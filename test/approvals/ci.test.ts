@@ -7,12 +7,12 @@ import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
 import { Replaying } from "../../src/approvals/simulate/replay.ts";
 import { casesContext, questionFor } from "../../src/cli/policy-question.ts";
-import { readConfig } from "../../src/cli/settings.ts";
-import type { AuditRecord } from "../../src/core/records/audit.ts";
-import type { CiResult } from "../../src/core/records/ci.ts";
-import { readSetting } from "../../src/core/config/settings.ts";
 import { readGiven } from "../../src/cli/policy-tests/given.ts";
 import { given } from "../../src/cli/policy-tests/schema.ts";
+import { readConfig } from "../../src/cli/settings.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
+import type { CiResult } from "../../src/core/records/ci.ts";
 import { written } from "../support/written.ts";
 import { makePolicy, makeQuestion, makeRule } from "./make.ts";
 

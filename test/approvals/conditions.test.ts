@@ -5,7 +5,8 @@ import { explain } from "../../src/approvals/policy/explain.ts";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Decision, Match, Question, Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Decision, Question, Rule } from "../../src/core/policy/policy.ts";
 import {
   makeMatch,
   makePerson,

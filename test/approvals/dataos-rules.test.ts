@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import type { Match, Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Rule } from "../../src/core/policy/policy.ts";
 import { makePerson, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const allow = { kind: "allow" } as const;

@@ -4,7 +4,8 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { courseOf } from "../../src/approvals/freezes/freeze-course.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import type { Freeze, Match } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Freeze } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const zone = "Europe/Berlin";

@@ -5,12 +5,12 @@ import { demoConfig } from "../../demo/config.ts";
 import { gatesNeeded } from "../../src/approvals/policy/match-gate.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { casesContext, questionFor } from "../../src/cli/policy-question.ts";
-import { readConfig } from "../../src/cli/settings.ts";
-import type { Policy, Question } from "../../src/core/policy/policy.ts";
-import type { GateResult } from "../../src/core/records/quality.ts";
-import { readSetting } from "../../src/core/config/settings.ts";
 import { readGiven } from "../../src/cli/policy-tests/given.ts";
 import { given } from "../../src/cli/policy-tests/schema.ts";
+import { readConfig } from "../../src/cli/settings.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
+import type { Policy, Question } from "../../src/core/policy/policy.ts";
+import type { GateResult } from "../../src/core/records/quality.ts";
 import { written } from "../support/written.ts";
 import { makePolicy, makeQuestion, makeRule } from "./make.ts";
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { isOpenAt, nextOpening, openingWords } from "../../src/approvals/quorum/hours.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { isOpenAt, nextOpening, openingWords } from "../../src/approvals/quorum/hours.ts";
 import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { codeOf, makeOpening, makeRequirement, minute, ok, start, votes } from "./make.ts";

@@ -1,19 +1,21 @@
 // Which incidents relax a rule and which restrict, from the stored incident to the decision.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { explain } from "../../src/approvals/policy/explain.ts";
+import { features } from "../../src/app/features.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
+import { explain } from "../../src/approvals/policy/explain.ts";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";
-import { neededWords } from "../../src/approvals/quorum/needed.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { neededWords } from "../../src/approvals/quorum/needed.ts";
 import { Replaying } from "../../src/approvals/simulate/replay.ts";
-import { type Incident, severities } from "../../src/core/records/incident.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import { askerOf, type Question, type Rule } from "../../src/core/policy/policy.ts";
+import { type Incident, severities } from "../../src/core/records/incident.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
+import { incidentGuard } from "../../src/dispatch/decide/incident-guard.ts";
 import { type RequestedIn, withIncidents } from "../../src/dispatch/decide/with-incidents.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { bindToIncident, incidentGuard } from "../../src/features/incidents/record/bound.ts";
+import { bindToIncident } from "../../src/features/incidents/record/bound.ts";
 import {
   makePerson,
   makePlace,
@@ -63,6 +65,7 @@ function depsOf({ incident: more, rules = [usual, p0] }: Scene): Deps {
       },
     },
     systems: { signals: () => [] },
+    features,
   } as unknown as Deps;
 }
 

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { type LifeContext, standingOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
-import type { Loan } from "../../src/core/records/delegation.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
+import type { Loan } from "../../src/core/person.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Need, Requirement } from "../../src/core/policy/policy.ts";
 import { type Request, standingVotes } from "../../src/core/records/request.ts";

@@ -1,12 +1,12 @@
 // The life of a request until it starts, rule by rule.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { digestOf } from "../../src/core/json/digest.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
 import { type Request, standingVotes } from "../../src/core/records/request.ts";

@@ -4,12 +4,18 @@ import fc from "fast-check";
 import type { LifeContext, LifeEvent, Standing } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import { quorumOf } from "../../src/approvals/quorum/who-counts.ts";
-import { digestOf } from "../../src/core/json/digest.ts";
 import type { RequestId } from "../../src/core/ids.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Decision, StepUp } from "../../src/core/policy/policy.ts";
+import {
+  isOver,
+  type Request,
+  type StepUpProof,
+  standingGlass,
+  standingVotes,
+} from "../../src/core/records/request.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
-import { isOver, type Request, type StepUpProof, standingGlass, standingVotes } from "../../src/core/records/request.ts";
 import {
   makePerson,
   makePlan,

@@ -1,16 +1,18 @@
 // Requests, people and policies as the tests of approvals need them.
 
+import type { Stepped } from "../../src/approvals/lifecycle/events.ts";
 import { type Standing, standingOf } from "../../src/approvals/lifecycle/events.ts";
-import type { Stepped } from "../../src/approvals/lifecycle/life.ts";
 import { type Opening, openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { verbTraits } from "../../src/commands/index.ts";
-import { digestOf } from "../../src/core/json/digest.ts";
 import { asClusterName, asGroupName, asHumanId, type Nonce, type RequestId } from "../../src/core/ids.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
 import type { Person } from "../../src/core/person.ts";
-import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
-import type { Match, Need, Place, Policy, Question, Requirement, Rule } from "../../src/core/policy/policy.ts";
-import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Need, Place, Policy, Question, Requirement, Rule } from "../../src/core/policy/policy.ts";
+import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import type { Plan } from "../../src/core/records/plan.ts";
 import type { Request } from "../../src/core/records/request.ts";
+import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 
 export const minute = 60_000;
 export const start = Date.UTC(2026, 10, 21, 10);

@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { canFill, solve } from "../../src/approvals/quorum/quorum.ts";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
+import { canFill, solve } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
-import { type Decision, type Match, pings, type Question, type Requirement, type Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import { type Decision, pings, type Question, type Requirement, type Rule } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";
 import { makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, start, votes } from "./make.ts";
 

@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { explain } from "../../src/approvals/policy/explain.ts";
 import { isInForce } from "../../src/approvals/freezes/freeze.ts";
+import { explain } from "../../src/approvals/policy/explain.ts";
 import { covers, fits } from "../../src/approvals/policy/glob.ts";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
-import type { Decision, Match, Question, Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Decision, Question, Rule } from "../../src/core/policy/policy.ts";
 import {
   makeMatch,
   makePerson,

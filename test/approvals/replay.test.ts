@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { demandsOf } from "../../src/approvals/quorum/demands.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
 import { Replaying } from "../../src/approvals/simulate/replay.ts";
-import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { GroupConfig, Policy, Question, Requirement, Rule } from "../../src/core/policy/policy.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
 let seq = 0;

@@ -1,13 +1,14 @@
 // Requirements by chance, and worlds that they could be met in, for the laws about them.
 import fc from "fast-check";
+import { checkReason } from "../../src/approvals/policy/reason.ts";
 import { isAtLeast, leastAssurance, shows } from "../../src/approvals/quorum/assured.ts";
 import { waysToCast } from "../../src/approvals/quorum/casting.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
-import { checkReason } from "../../src/approvals/policy/reason.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
-import type { ApproverHours, Casting, Need, ReasonRule, Requirement, StepUp } from "../../src/core/policy/policy.ts";
+import type { ReasonRule } from "../../src/core/policy/match.ts";
+import type { ApproverHours, Casting, Need, Requirement, StepUp } from "../../src/core/policy/policy.ts";
 import type { StepUpProof } from "../../src/core/records/request.ts";
 import { makeRequirement, minute, start } from "./make.ts";
 

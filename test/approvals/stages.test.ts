@@ -2,16 +2,23 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
+import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { neededWords, needWords } from "../../src/approvals/quorum/needed.ts";
-import { canFill, countAlternatives, openPart, solve, stagesMet, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import {
+  canFill,
+  countAlternatives,
+  openPart,
+  solve,
+  stagesMet,
+  type Voter,
+} from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
 import { standingVotes } from "../../src/core/records/request.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import { runs } from "../support/property-runs.ts";
 import { codeOf, makeRequirement, ok, start, votes } from "./make.ts";
 import { meets } from "./model.ts";

@@ -1,12 +1,12 @@
 // A voter in the groups of several rules that ask for different sign-ins: the vote counts for those whose sign-in it was cast with.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { shows } from "../../src/approvals/quorum/assured.ts";
 import { standingOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { stepUpFor } from "../../src/approvals/quorum/step-up.ts";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
+import { shows } from "../../src/approvals/quorum/assured.ts";
+import { stepUpFor } from "../../src/approvals/quorum/step-up.ts";
 import type { StepUp } from "../../src/core/policy/policy.ts";
 import { unmet } from "../../src/integrations/oidc/step-up.ts";
 import { codeOf, makeOpening, makeRequirement, minute, start, votes } from "./make.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
+import { stricter } from "../../src/approvals/policy/strictest.ts";
 import { shows } from "../../src/approvals/quorum/assured.ts";
 import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
 import { solve } from "../../src/approvals/quorum/quorum.ts";
-import { stricter } from "../../src/approvals/policy/strictest.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Need, Requirement } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";

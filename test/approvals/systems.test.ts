@@ -4,7 +4,8 @@ import { test } from "node:test";
 import { neverReached } from "../../src/approvals/lint/reach.ts";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy, freezes } from "../../src/approvals/policy/policy.ts";
-import type { Match, Rule } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
+import type { Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePerson, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const allow = { kind: "allow" } as const;

@@ -4,8 +4,8 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { isWithin, localTime, type Turn, turnOf } from "../../src/approvals/freezes/freeze.ts";
 import { timesOf } from "../../src/approvals/freezes/freeze-times.ts";
-import { isOpenAt, nextOpening } from "../../src/approvals/quorum/hours.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
+import { isOpenAt, nextOpening } from "../../src/approvals/quorum/hours.ts";
 import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRule, minute } from "./make.ts";
 

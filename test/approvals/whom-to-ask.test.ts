@@ -1,10 +1,10 @@
 // Whom each ring reaches, as a table; and how the card names them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { askingOf } from "../../src/approvals/policy/asking.ts";
 import { readRingJob, ringTimes } from "../../src/approvals/lifecycle/rings.ts";
-import { whoCanWords } from "../../src/approvals/quorum/who-can.ts";
 import { type AskFacts, type ShiftsByGroup, whomToAsk } from "../../src/approvals/lifecycle/whom-to-ask.ts";
+import { askingOf } from "../../src/approvals/policy/asking.ts";
+import { whoCanWords } from "../../src/approvals/quorum/who-can.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { refOf } from "../../src/core/person.ts";
 import { makePerson, makeRequirement, minute, start, votes } from "./make.ts";

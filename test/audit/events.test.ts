@@ -5,8 +5,8 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { sealRecord } from "../../src/audit/chain.ts";
 import { eventKinds, notRecorded } from "../../src/audit/events/index.ts";
 import { recordSchema } from "../../src/audit/events/schema.ts";
-import { type AuditCode, type AuditEvent, auditCodes } from "../../src/core/records/audit.ts";
 import type { Digest } from "../../src/core/json/digest.ts";
+import { type AuditCode, type AuditEvent, auditCodes } from "../../src/core/records/audit.ts";
 
 const codes = Object.keys(auditCodes) as AuditCode[];
 

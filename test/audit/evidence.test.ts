@@ -9,9 +9,9 @@ import { makeBundle } from "../../src/audit/evidence/make.ts";
 import { unzipped, zipOf } from "../../src/audit/evidence/zip.ts";
 import { signNote } from "../../src/audit/note.ts";
 import { leafHash } from "../../src/audit/tree.ts";
-import type { AuditCode, AuditEvent } from "../../src/core/records/audit.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
+import type { AuditCode, AuditEvent } from "../../src/core/records/audit.ts";
 import { checkpointAt, linesOf, newSigner, timeOf } from "./logs.ts";
 import { detailsFor, pruned, withoutWords } from "./pruned-logs.ts";
 

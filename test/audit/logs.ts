@@ -5,8 +5,8 @@ import { signCheckpoint } from "../../src/audit/checkpoint.ts";
 import { type Signer, verifierOf } from "../../src/audit/note.ts";
 import { leafHash } from "../../src/audit/tree.ts";
 import { Frontier } from "../../src/audit/tree-verify.ts";
-import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { RequestId } from "../../src/core/ids.ts";
+import type { AuditEvent } from "../../src/core/records/audit.ts";
 
 export function newSigner(name: string): Signer {
   const { publicKey, privateKey } = generateKeyPairSync("ed25519");

@@ -5,8 +5,8 @@ import type { Signer } from "../../src/audit/note.ts";
 import { pruningDetails } from "../../src/audit/pruning/record.ts";
 import type { Span } from "../../src/audit/pruning/spans.ts";
 import { leafHash } from "../../src/audit/tree.ts";
-import type { AuditEvent, AuditRecord } from "../../src/core/records/audit.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
+import type { AuditEvent, AuditRecord } from "../../src/core/records/audit.ts";
 import { sampleEvent } from "../store/samples.ts";
 
 export function withoutWords(lines: readonly string[], seq: number): string {

@@ -10,8 +10,8 @@ import { Pruner, type PrunerSettings } from "../../src/audit/pruning/pruner.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { directoryWitness } from "../../src/audit/witness.ts";
-import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import type { AuditEvent } from "../../src/core/records/audit.ts";
 import {
   type ManualClock,
   manualClock,

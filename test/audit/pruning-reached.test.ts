@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { prunedSeq } from "../../src/audit/entry.ts";
 import { Pruner } from "../../src/audit/pruning/pruner.ts";
-import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import type { AuditEvent } from "../../src/core/records/audit.ts";
 import { requestId, sampleEvent, sampleRequest } from "../store/samples.ts";
 import { dayMs, dyingAfter, neverAborted, type PruningProcess, pruningPlace } from "./pruning-place.ts";
 

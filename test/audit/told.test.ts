@@ -6,9 +6,9 @@ import { eventKinds } from "../../src/audit/events/index.ts";
 import { Names } from "../../src/audit/told/say.ts";
 import { searchRecords } from "../../src/audit/told/search.ts";
 import { clauseOf, sentence } from "../../src/audit/told/sentence.ts";
-import type { AuditEvent, AuditFilter, AuditRecord } from "../../src/core/records/audit.ts";
 import { asHumanId, type RequestId } from "../../src/core/ids.ts";
 import { plainText } from "../../src/core/messages/plain-text.ts";
+import type { AuditEvent, AuditFilter, AuditRecord } from "../../src/core/records/audit.ts";
 
 const digest = `sha256:${"ab".repeat(32)}` as const;
 const at = Date.UTC(2026, 11, 18, 12);

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemKey } from "../../src/changes/effect.ts";
-import { changeView } from "../../src/changes/view.ts";
 import { planParts } from "../../src/changes/render/request.ts";
+import { changeView } from "../../src/changes/view.ts";
 import type { Digest } from "../../src/core/json/digest.ts";
 import { asRead, asStored, membershipChange } from "../../src/core/records/membership.ts";
 import type { EffectChange, Plan } from "../../src/core/records/plan.ts";

@@ -5,7 +5,7 @@ import { type TestContext, test } from "node:test";
 import { readConfig } from "../../src/cli/settings.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import { startParts } from "../../src/core/policy/policy-sections.ts";
-import { checkedCallers, fitCallersOf } from "../../src/app/approval-service.ts";
+import { checkedCallers, fitCallersOf } from "../../src/features/approval-service/callers.ts";
 import { statementKeys } from "../../src/features/approval-service/model/keys.ts";
 import { written } from "../support/written.ts";
 import { runCli } from "./capture.ts";

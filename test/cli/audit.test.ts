@@ -13,6 +13,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { controlPath, listenForControl } from "../../src/app/server/control.ts";
 import { sealRecord } from "../../src/audit/chain.ts";
 import { signCheckpoint } from "../../src/audit/checkpoint.ts";
 import { exportLines } from "../../src/audit/export.ts";
@@ -20,7 +21,6 @@ import { LogTree } from "../../src/audit/log-tree.ts";
 import { vkeyOf } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { directoryWitness } from "../../src/audit/witness.ts";
-import { controlPath, listenForControl } from "../../src/app/server/control.ts";
 import { markMoved } from "../../src/store/moved.ts";
 import { openStore } from "../../src/store/open.ts";
 import { eventNumber } from "../audit/logs.ts";

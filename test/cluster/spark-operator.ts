@@ -2,10 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { type Specs, stepOf } from "../../demo/spark/operator.ts";
 import { scheduleStep } from "../../demo/spark/schedule.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { Api, usualTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";

@@ -5,8 +5,8 @@ import { changes } from "../../src/commands/cluster/changes.ts";
 import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
 import type { ChangesQuery, RecentChange, SeenChanges } from "../../src/core/ports/recent-changes.ts";
 import type { Requests } from "../../src/core/ports/requests.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
 import type { Request } from "../../src/core/records/request.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import { makePlan, opened, requestId } from "../approvals/make.ts";
 import { asking, said, startMs } from "./make.ts";
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { digestOf, mostRemembered } from "../../src/commands/checks/findings/digest.ts";
 import { render } from "../../src/commands/checks/findings/render.ts";
-import type { Verdict } from "../../src/core/verbs/check.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
+import type { Verdict } from "../../src/core/verbs/check.ts";
 import { comparable, driftedFields } from "../../src/kubernetes/drifted.ts";
 
 const mend = { label: "Look", command: "status" };

@@ -9,13 +9,13 @@ import { cronJob, deployment, namespace } from "../../demo/cluster/seed/workload
 import { checks } from "../../src/commands/checks/checks.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { emptyScope } from "../../src/core/config/cluster-scope.ts";
-import type { Match } from "../../src/core/policy/policy.ts";
+import type { Match } from "../../src/core/policy/match.ts";
 import type { ListQuery } from "../../src/core/ports/clusters.ts";
 import type { Ports } from "../../src/core/ports/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { checksPort } from "../../src/features/checks/port.ts";
 import { invoke } from "../../src/dispatch/parse/invoke.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
+import { checksPort } from "../../src/features/checks/port.ts";
 import { makePolicy, makeRule } from "../approvals/make.ts";
 import { issue, newAuthority } from "../cluster/certificates.ts";
 import { openBench } from "./bench.ts";

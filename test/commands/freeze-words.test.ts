@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-words.ts";
-import { wholeNumber } from "../../src/core/verbs/params.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { wholeNumber } from "../../src/core/verbs/params.ts";
 
 const said = { now: Date.UTC(2026, 10, 21, 10), zone: "UTC", cluster: null, namespace: null };
 

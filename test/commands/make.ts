@@ -1,13 +1,13 @@
 // Facts of verbs, handed in directly: objects as the cluster would serve them.
 import { strict as assert } from "node:assert";
-import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
-import type { Asking } from "../../src/core/verbs/action.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Message, Part, Span } from "../../src/core/messages/message.ts";
 import type { Draft } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import type { Asking } from "../../src/core/verbs/context.ts";
+import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
 import { makePerson } from "../approvals/make.ts";
 import { kind } from "../dispatch/clusters.ts";
 

@@ -14,8 +14,8 @@ import type { Decision } from "../../src/core/policy/policy.ts";
 import type { BreakGlasses } from "../../src/core/ports/break-glass.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
 import type { AuditQuestion, AuditView, Requests, Standing } from "../../src/core/ports/requests.ts";
-import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import type { Request } from "../../src/core/records/request.ts";
+import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { makePlan, makeQuestion, opened, policyDigest, requestId } from "../approvals/make.ts";
 import { asking, drafted, refusedAs, said } from "./make.ts";
 

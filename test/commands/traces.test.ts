@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { traces } from "../../src/commands/cluster/traces.ts";
 import { emptyScope } from "../../src/core/config/cluster-scope.ts";
+import type { Access } from "../../src/core/kube/access.ts";
 import type { Message } from "../../src/core/messages/message.ts";
-import { readArgs } from "../../src/core/verbs/params.ts";
-import type { Access, Caller, Clusters } from "../../src/core/ports/clusters.ts";
+import type { Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { Systems, TraceServer } from "../../src/core/ports/systems.ts";
 import type { FoundTrace, SoughtTraces, TraceSearch } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import { readArgs } from "../../src/core/verbs/params.ts";
 import { asking, refusedAs, said } from "./make.ts";
 
 const span = { service: "checkout", name: "GET /", startMs: asking.requestedAt, tookMs: 1_250, hasFailed: true };

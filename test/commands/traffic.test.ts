@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { galleryRoute, galleryService, meshDefinitions, storefront } from "../../demo/cluster/seed/storefront.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { mutualTls } from "../../src/commands/traffic/routing/mutual-tls.ts";
 import { emptyView } from "../../src/core/config/cluster-scope.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { verdictOf } from "../../src/features/canary/verdict.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { followEndpoints } from "../../src/dispatch/execute/follow-endpoints.ts";
+import { verdictOf } from "../../src/features/canary/verdict.ts";
 import { gauge } from "../../src/integrations/prometheus/gauge.ts";
 import { splitAt, splitPatch, whyNotAccepted } from "../../src/kubernetes/routes.ts";
 import { type Bench, openBench } from "./bench.ts";

@@ -8,15 +8,15 @@ import { after, before, test } from "node:test";
 import { revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { releaseOf, rollout, rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { namespace, selectorOf } from "../../demo/cluster/seed/workload.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { draft } from "../../src/changes/drafts/change.ts";
-import { readWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
-import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
+import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { followTemplate } from "../../src/dispatch/execute/follow-template.ts";
 import { throughRollouts } from "../../src/dispatch/plan/through-rollouts.ts";
 import { argoRollout } from "../../src/kubernetes/judges/argo-rollout.ts";
+import { readWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
 import { type Bench, openBench } from "./bench.ts";
 import { said } from "./make.ts";
 

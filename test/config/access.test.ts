@@ -1,10 +1,10 @@
 // The catalogue of roles is checked at load: what could never be granted, or would not end in time, is an error with its line.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { catalogueManifests, grantedRoles } from "../../src/features/access/model/manifests.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
+import { catalogueManifests, grantedRoles } from "../../src/features/access/model/manifests.ts";
 
 function load(access: string) {
   const text = [

@@ -1,9 +1,9 @@
 // `accounts` and `reports`: what can't be typed by nobody is refused with its line.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadContext } from "../../src/app/load-context.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
-import { loadContext } from "../../src/app/load-context.ts";
 
 const file = `clusters: [{ name: production, environment: production, kubeconfig: /k }]
 channels: { approvals: "#a", audit: "#b" }

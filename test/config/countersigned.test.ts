@@ -1,13 +1,13 @@
 // What of the file is countersigned when it changes: whatever decides who counts, with which rights and where.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { heldBack } from "../../src/app/starts-anew.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { completed, countersignedIn, withCountersigned } from "../../src/config/countersigned.ts";
 import { isConfigErrors, loadConfig, withPolicy } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
-import { heldBack } from "../../src/app/starts-anew.ts";
 
 const file = `
 clusters:

@@ -1,12 +1,12 @@
 // `database` loads whole or not at all; the address itself is only ever named, and wanting one without having it is refused.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { databaseOptions } from "../../src/app/database.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { readDatabaseUrl } from "../../src/cli/settings.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
-import { databaseOptions } from "../../src/app/database.ts";
 
 function load(database: string | null): Config | string {
   const text = [

@@ -1,12 +1,12 @@
 // `identity` and groups within groups load whole or not at all, each error at its line.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { identitySecrets } from "../../src/app/identity.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { readSecrets } from "../../src/cli/settings.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
-import { identitySecrets } from "../../src/app/identity.ts";
 
 const provider = "{ title: Example IdP, issuer: https://id.example.com, clientId: c, groupsClaim: groups }";
 const whole = `{ baseUrl: https://ops.example.com, provider: ${provider}, slack: { clientId: "1.2" } }`;

@@ -7,9 +7,9 @@ import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import { policyOf, policy as section } from "../../src/config/sections/policy.ts";
 import type { PolicyFacts } from "../../src/core/config/config.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
-import { readSetting } from "../../src/core/config/settings.ts";
 import { makePlace, makeQuestion } from "../approvals/make.ts";
 
 const verbs = ["get", "rollback", "restart", "scale", "apply", "delete", "login"];

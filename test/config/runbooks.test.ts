@@ -1,11 +1,11 @@
 // `runbooks` and `schedules`: what is read, and what is refused with its place.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadContext } from "../../src/app/load-context.ts";
 import { isConfigErrors, loadConfig, withPolicy } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import { canonicalJson } from "../../src/core/json/digest.ts";
-import { loadContext } from "../../src/app/load-context.ts";
 
 const bare = `clusters: [{ name: production, environment: production, kubeconfig: /k }]
 channels: { approvals: "#a", audit: "#b" }

@@ -7,10 +7,10 @@ import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
 import fc from "fast-check";
 import { RE2JS } from "re2js";
 import { parse } from "yaml";
+import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
 import { configSchema } from "../../src/config/schema.ts";
 import { sharedSchema } from "../../src/config/shared-schema.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
-import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
 
 const repository = join(import.meta.dirname, "../..");
 const files = [

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { parse, stringify } from "yaml";
-import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { loadContext } from "../../src/app/load-context.ts";
+import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 
 const example = parse(readFileSync("countersign.example.yaml", "utf8"));
 const operators = [{ url: "tls://nats.example.com:4222" }];

@@ -2,7 +2,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
-import { type Call, collectionPath, type Kind, type KubeObject, type ObjectRef, pathOf } from "../../src/core/kube/kube.ts";
+import {
+  type Call,
+  collectionPath,
+  type Kind,
+  type KubeObject,
+  type ObjectRef,
+  pathOf,
+} from "../../src/core/kube/kube.ts";
 import type { Cluster, WriteOptions } from "../../src/core/ports/clusters.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { eventually } from "../support/hand-clock.ts";

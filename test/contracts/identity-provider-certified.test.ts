@@ -1,8 +1,8 @@
 // The identity provider contract on npm oidc-provider over TLS, and what only TLS and a certified provider show.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openProvider } from "../../src/integrations/oidc/provider.ts";
 import { type GivenSettings, settingsOf } from "../../src/integrations/oidc/settings.ts";
 import {

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 import type { Behind, JobHandler, JobHandlers, Jobs, JobsOptions } from "../../src/core/ports/jobs.ts";
 import type { Job, JobKind, Store } from "../../src/core/ports/store.ts";
-import { readSetting } from "../../src/core/config/settings.ts";
 import { requestId } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
 

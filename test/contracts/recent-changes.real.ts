@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { after } from "node:test";
 import { Agent, request } from "undici";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { Json } from "../../src/core/json/json.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, type TestCluster } from "../cluster/test-cluster.ts";

@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
-import type { Review } from "../../src/core/records/break-glass.ts";
-import type { Delegation } from "../../src/core/records/delegation.ts";
 import { asGroupName, asHumanId, type DelegationId, type RequestId } from "../../src/core/ids.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
 import type { Digested, ReviewFilter, Store, Tx } from "../../src/core/ports/store.ts";
+import type { Review } from "../../src/core/records/break-glass.ts";
+import type { Delegation } from "../../src/core/records/delegation.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Run, Schedule, StepResult } from "../../src/core/records/run.ts";
 import type { AccountLink, HalfSignIn, SignIn } from "../../src/core/records/sign-in.ts";

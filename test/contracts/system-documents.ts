@@ -1,6 +1,7 @@
 // What comes along with the first example of a system's verb that takes a manifest.
-import type { AnyAction } from "../../src/core/verbs/action.ts";
+
 import type { Manifests } from "../../src/core/ports/manifests.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { defaultLimits } from "../../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../../src/integrations/yaml/parse.ts";
 

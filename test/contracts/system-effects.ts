@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { Asking } from "../../src/core/verbs/action.ts";
 import { parseRequestId } from "../../src/core/ids.ts";
-import { readArgs } from "../../src/core/verbs/params.ts";
-import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { type Effect, isOnlyAnswered, type Look, type Sent } from "../../src/core/ports/effects.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
+import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import type { Asking } from "../../src/core/verbs/context.ts";
+import { readArgs } from "../../src/core/verbs/params.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import type { OpenedInstance } from "../../src/integrations/system/open.ts";

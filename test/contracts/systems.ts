@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { AnyAction, Asking } from "../../src/core/verbs/action.ts";
 import { emptyScope } from "../../src/core/config/cluster-scope.ts";
-import { readArgs } from "../../src/core/verbs/params.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
+import type { Asking } from "../../src/core/verbs/context.ts";
+import { readArgs } from "../../src/core/verbs/params.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";

@@ -1,8 +1,8 @@
 // What every issue tracker must do.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { trackerKinds } from "../../src/core/config/tracker.ts";
 import { listAt } from "../../src/core/json/json.ts";
-import { trackerKinds } from "../../src/core/ports/tracker.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { jira } from "../../src/integrations/jira/index.ts";
 import { keepTicket } from "../../src/integrations/system/sample-tickets.ts";

@@ -1,8 +1,8 @@
 // A moment as people type it is one absolute time, or a sentence.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readMoment } from "../../src/core/time/moment.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { readMoment } from "../../src/core/time/moment.ts";
 
 const now = Date.UTC(2026, 9, 24, 20, 30);
 const here = { now, zone: "Europe/Berlin" };

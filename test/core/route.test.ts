@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { request } from "node:http";
 import { type TestContext, test } from "node:test";
-import { githubRoute } from "../../src/features/deployments/github-webhook.ts";
-import { answering, plain, type Route } from "../../src/core/http/route.ts";
 import { serveWeb } from "../../src/app/server/serve.ts";
+import { answering, plain, type Route } from "../../src/core/http/route.ts";
+import { githubRoute } from "../../src/features/deployments/github-webhook.ts";
 import { silent } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
 

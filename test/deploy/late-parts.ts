@@ -1,18 +1,18 @@
 // Uses what the bot loads late or in threads of its own, and prints what came of each; bundled and run by bundle.test.ts.
 import { randomBytes } from "node:crypto";
-import { sealRecord } from "../../src/audit/chain.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
-import { checkShape } from "../../src/config/checked.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
-import { readCalendar } from "../../src/integrations/ical/read.ts";
-import { findCredentials } from "../../src/integrations/secretlint/find.ts";
-import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { makeMetrics } from "../../src/app/metrics/registry.ts";
-import { openPictures } from "../../src/integrations/pictures/open.ts";
 import { listenForOperations } from "../../src/app/operations/listen.ts";
-import { openStore } from "../../src/store/open.ts";
 import { openTracing } from "../../src/app/tracing/open.ts";
 import { readVersion } from "../../src/app/version.ts";
+import { sealRecord } from "../../src/audit/chain.ts";
+import { checkShape } from "../../src/config/checked.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import { readCalendar } from "../../src/integrations/ical/read.ts";
+import { openPictures } from "../../src/integrations/pictures/open.ts";
+import { findCredentials } from "../../src/integrations/secretlint/find.ts";
+import { openManifests } from "../../src/integrations/yaml/manifests.ts";
+import { openStore } from "../../src/store/open.ts";
 import { misshapen, misspelt } from "./misshapen.ts";
 
 const [directory = ""] = process.argv.slice(2);

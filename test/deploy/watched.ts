@@ -1,8 +1,8 @@
 // Every expression of the alert rules and the dashboard, held to the metrics that a bot tells.
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
-import { auditCodes } from "../../src/core/records/audit.ts";
 import { type Family, families } from "../../src/app/metrics/families.ts";
+import { auditCodes } from "../../src/core/records/audit.ts";
 import { readPromql, type Selected } from "./promql.ts";
 
 export interface Rule {

@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
 import { decide } from "../../bench/decide.ts";
-import { openDesk } from "../../bench/support/desk.ts";
 import { pending as sampleVote } from "../../bench/sample-request.ts";
+import { openDesk } from "../../bench/support/desk.ts";
+import { makeDispatch } from "../../src/app/dispatch.ts";
+import { features } from "../../src/app/features.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { makeDispatch } from "../../src/app/dispatch.ts";
 import { adoptPosted } from "../../src/dispatch/request/adopt.ts";
 import { cardKey } from "../../src/dispatch/request/messages.ts";
 import { opened } from "../approvals/make.ts";
@@ -71,7 +72,13 @@ async function filled(t: TestContext): Promise<Filled> {
 function depsOn(store: Store, more: Partial<Deps> = {}): Deps {
   const people = { person: async () => everyone[0], members: async () => [] };
   const known = { store, people, clock: manualClock(), random, log: silent, verbs: new Map(), runner: "r1" };
-  return { ...known, channels: { approvals: "C2", audit: "C3" }, nudge: () => undefined, ...more } as unknown as Deps;
+  return {
+    ...known,
+    channels: { approvals: "C2", audit: "C3" },
+    nudge: () => undefined,
+    features,
+    ...more,
+  } as unknown as Deps;
 }
 
 test("all that are open are looked at, by their places and not by their documents, fifty at a time", async (t) => {

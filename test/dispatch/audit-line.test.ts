@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordOf } from "../../src/audit/chain.ts";
-import type { AuditEvent } from "../../src/core/records/audit.ts";
 import { asHumanId } from "../../src/core/ids.ts";
 import { plainText } from "../../src/core/messages/plain-text.ts";
+import type { AuditEvent } from "../../src/core/records/audit.ts";
 import { auditLine } from "../../src/dispatch/render/audit-line.ts";
 import { requestId, sampleEvent } from "../store/samples.ts";
 

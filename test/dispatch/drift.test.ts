@@ -1,7 +1,8 @@
 // When a plan is asked for anew, those who approved the old one read what is different, whatever it is.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Goal, Plan, PreviewedChange } from "../../src/core/records/plan.ts";
+import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import type { Goal, Plan } from "../../src/core/records/plan.ts";
 import { planChanges } from "../../src/dispatch/plan/drift.ts";
 import { sampleRequest } from "../store/samples.ts";
 

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { openDesk } from "../../bench/support/desk.ts";
+import { type Dispatch, makeDispatch } from "../../src/app/dispatch.ts";
 import { parseRequestId } from "../../src/core/ids.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
 import type { Request } from "../../src/core/records/request.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { type Dispatch, makeDispatch } from "../../src/app/dispatch.ts";
 import { freezesInStore } from "../../src/dispatch/emergencies/freezes.ts";
 import { effectOf } from "../../src/dispatch/execute/effects.ts";
 import { temporaryDirectory } from "../store/samples.ts";

@@ -1,18 +1,19 @@
 // Follow-ups on a real store and the trackers' stand-ins. The test runs the jobs and moves the clock.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { features } from "../../src/app/features.ts";
 import { incidents as section } from "../../src/config/sections/incidents.ts";
 import { accountPerson } from "../../src/core/account.ts";
-import type { Asking } from "../../src/core/verbs/action.ts";
-import type { Incident } from "../../src/core/records/incident.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
+import { type TrackerSettings, trackerKinds } from "../../src/core/config/tracker.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Job } from "../../src/core/ports/stored-jobs.ts";
-import { type TrackerSettings, trackerKinds } from "../../src/core/ports/tracker.ts";
-import { readSetting } from "../../src/core/config/settings.ts";
+import type { Incident } from "../../src/core/records/incident.ts";
+import type { Asking } from "../../src/core/verbs/context.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
+import type { Handling } from "../../src/dispatch/handling.ts";
 import { followUpsPort } from "../../src/features/incidents/follow-ups/port.ts";
-import type { Handling } from "../../src/dispatch/handle.ts";
 import { incidentJob } from "../../src/features/incidents/jobs.ts";
 import { dueText, readDue } from "../../src/features/incidents/model/follow-ups/dates.ts";
 import { openIncident } from "../../src/features/incidents/model/open.ts";
@@ -58,6 +59,7 @@ async function bed(t: TestContext, kind: TrackerSettings["kind"] | null, more: P
     people: { person: async () => ana.person },
     inForce: () => ({ incidents: config }),
     systems: { tracker: () => server },
+    features,
   } as unknown as Deps;
   const { incident } = openIncident(
     "inc-1",

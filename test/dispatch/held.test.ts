@@ -1,10 +1,11 @@
 // What a runner holds and another one took: locks that are the winner's stay, and a watch that is another's ends.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { features } from "../../src/app/features.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { freeUnlessClaimed } from "../../src/dispatch/execute/execute.ts";
-import type { Acting } from "../../src/dispatch/execute/executing.ts";
-import { type Watchers, watch } from "../../src/dispatch/execute/verify.ts";
+import { watch } from "../../src/dispatch/execute/verify.ts";
+import type { Acting, Watchers } from "../../src/dispatch/handling.ts";
 import { lockKeys } from "../../src/dispatch/plan/lock-keys.ts";
 import { transition } from "../../src/dispatch/request/transition.ts";
 import { start } from "../approvals/make.ts";
@@ -43,7 +44,15 @@ test("a watch ends at its next heartbeat when another replica superseded its req
   const request = { ...verifying(), plan: { ...verifying().plan, goals: [goal] } };
   await store.transact((tx) => tx.requests.insert(request));
   const channels = { approvals: "C2", audit: "C3" };
-  const deps = { store, clock, log: silent, channels, nudge: () => undefined, verbs: new Map() } as unknown as Deps;
+  const deps = {
+    store,
+    clock,
+    log: silent,
+    channels,
+    nudge: () => undefined,
+    verbs: new Map(),
+    features,
+  } as unknown as Deps;
   const watchers: Watchers = new Map();
   const followed = Promise.withResolvers<void>();
   const follow = (_: unknown, signal: AbortSignal) =>

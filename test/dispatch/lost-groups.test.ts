@@ -1,6 +1,7 @@
 // Requests that wait for a group which is gone are looked for again: one that was approved may come back to waiting.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { features } from "../../src/app/features.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { endWithoutGroups } from "../../src/dispatch/request/lost-groups.ts";
 import { makePolicy } from "../approvals/make.ts";
@@ -28,6 +29,7 @@ test("under one policy they are looked for at the start, and once a minute from 
         },
       },
     },
+    features,
   } as unknown as Deps;
   await endWithoutGroups(deps, ending.signal);
   assert.deepEqual(looks, [0, 60_000, 120_000]);

@@ -1,12 +1,12 @@
 // What is countersigned stays the same while pods become ready, or cease to be.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AnyAction } from "../../src/core/verbs/action.ts";
 import type { KubeObject } from "../../src/core/kube/kube.ts";
-import type { Draft, Plan } from "../../src/core/records/plan.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
 import type { Ports } from "../../src/core/ports/index.ts";
+import type { Draft, Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { prepare } from "../../src/dispatch/plan/prepare.ts";
 import { asking, object, refTo, template } from "../commands/make.ts";
 import { sampleRequest } from "../store/samples.ts";

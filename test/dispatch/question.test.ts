@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
 import { noEffects } from "../../src/core/ports/effects.ts";
+import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { questionAbout } from "../../src/dispatch/plan/question.ts";
 import { makePerson, makePlan, start } from "../approvals/make.ts";

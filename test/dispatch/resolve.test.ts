@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import { exactName } from "../../src/core/kube/kube.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
+import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import { verbWord } from "../../src/core/verbs/verb-words.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { type Invoked, invoke } from "../../src/dispatch/parse/invoke.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import type { PlaceContext } from "../../src/dispatch/parse/resolve.ts";
+import type { PlaceContext } from "../../src/dispatch/parse/target-query.ts";
 import { clustersOf, refOf } from "./clusters.ts";
 
 const production = {

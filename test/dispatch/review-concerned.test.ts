@@ -1,9 +1,9 @@
 // Whoever asked, gains or wrote it does not review a break-glass use either.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Review } from "../../src/core/records/break-glass.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import type { Tx } from "../../src/core/ports/store.ts";
+import type { Review } from "../../src/core/records/break-glass.ts";
 import { openReview } from "../../src/dispatch/emergencies/reviews.ts";
 import { sampleRequest } from "../store/samples.ts";
 

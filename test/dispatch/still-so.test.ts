@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { KubeObject } from "../../src/core/kube/kube.ts";
-import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
 import type { Cluster } from "../../src/core/ports/clusters.ts";
+import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import type { Plan } from "../../src/core/records/plan.ts";
 import { stillSo } from "../../src/dispatch/execute/still-so.ts";
 import { makePlan } from "../approvals/make.ts";
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
-import type { Acting } from "../../src/dispatch/execute/executing.ts";
-import { type Watchers, watch } from "../../src/dispatch/execute/verify.ts";
+import { watch } from "../../src/dispatch/execute/verify.ts";
+import type { Acting, Watchers } from "../../src/dispatch/handling.ts";
 
 test("F5: a heartbeat that the store refuses is logged, and nothing is left unhandled", async () => {
   const warned: string[] = [];

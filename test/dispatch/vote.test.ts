@@ -1,16 +1,17 @@
 // The one way in for votes, with and without the sign-in that they take; nothing is executed before its time.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { features } from "../../src/app/features.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { message } from "../../src/core/messages/message.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { VoteInput } from "../../src/core/ports/surface.ts";
-import { refuse } from "../../src/core/refusal.ts";
 import { type Request, standingVotes } from "../../src/core/records/request.ts";
+import { refuse } from "../../src/core/refusal.ts";
 import type { Deps, StepUpAsked } from "../../src/dispatch/deps.ts";
 import { execute } from "../../src/dispatch/execute/execute.ts";
-import type { Executing } from "../../src/dispatch/execute/executing.ts";
+import type { Executing } from "../../src/dispatch/handling.ts";
 import { vote, withdraw } from "../../src/dispatch/vote/vote.ts";
 import { voteToken } from "../../src/dispatch/vote/vote-token.ts";
 import { makePerson, makePlan, makeRequirement, minute, ok, opened, start, votes } from "../approvals/make.ts";
@@ -29,7 +30,7 @@ async function stored(t: TestContext, request: Request, more: Partial<Deps> = {}
   const channels = { approvals: "C2", audit: "C3" };
   const nudge = () => undefined;
   const known = { store, clock, people, channels, nudge, random, log: silent, verbs: new Map(), runner: "r1" };
-  return { ...known, sealedBecause: () => null, ...more } as unknown as Deps;
+  return { ...known, sealedBecause: () => null, features, ...more } as unknown as Deps;
 }
 
 function inputFor(request: Request, choice: "approve" | "deny" = "approve"): VoteInput {

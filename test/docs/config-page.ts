@@ -1,9 +1,9 @@
 // The reference pages of the configuration and of policy cases, generated from their schemas.
 
-import { configSchema, configSchemaWith } from "../../src/config/schema.ts";
-import { isJsonObject } from "../../src/core/json/json.ts";
-import { oldName, type Schema, type Section } from "../../src/core/config/settings.ts";
 import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
+import { configSchema, configSchemaWith } from "../../src/config/schema.ts";
+import { oldName, type Schema, type Section } from "../../src/core/config/settings.ts";
+import { isJsonObject } from "../../src/core/json/json.ts";
 
 /** The whole of docs/reference/config.md. */
 export function configReference(sections: readonly Section[] = []): string {

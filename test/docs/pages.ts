@@ -1,5 +1,7 @@
 // The generated pages of the docs, each from the values that the code itself uses.
 import { readFileSync } from "node:fs";
+import { metricsPage } from "../../src/app/metrics/reference.ts";
+import { processFamilies } from "../../src/app/metrics/registry.ts";
 import { auditEventsPage } from "../../src/audit/events/reference.ts";
 import { cliCommands } from "../../src/cli/commands.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
@@ -9,8 +11,6 @@ import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { isReplaced, verbWord } from "../../src/core/verbs/verb-words.ts";
 import { entryOf } from "../../src/dispatch/parse/usage.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { metricsPage } from "../../src/app/metrics/reference.ts";
-import { processFamilies } from "../../src/app/metrics/registry.ts";
 import { causesPage } from "./causes-page.ts";
 import { casesReference, configReference } from "./config-page.ts";
 import { decisionsPage } from "./decisions-page.ts";

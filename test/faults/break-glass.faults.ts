@@ -1,12 +1,13 @@
 // Break-glass is impossible while the audit log can't be written, or is sealed; nobody is half told.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { makeDispatch } from "../../src/app/dispatch.ts";
+import { features } from "../../src/app/features.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { noSpans } from "../../src/core/ports/spans.ts";
 import type { Origin } from "../../src/core/ports/surface.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { makeDispatch } from "../../src/app/dispatch.ts";
 import { makePerson } from "../approvals/make.ts";
 import { clustersOf } from "../dispatch/clusters.ts";
 import { silent } from "../store/samples.ts";
@@ -75,6 +76,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
     recordSealedBecause: () => why,
     spans: noSpans,
     nudge: () => undefined,
+    features,
   } as unknown as Deps;
   const { surface } = makeDispatch(deps, { credentialsIn: async () => [] });
   const origin: Origin = {

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rereading } from "../../demo/bot.ts";
-import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { startBot } from "../../src/app/start-bot.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { silent } from "../store/samples.ts";
 import { forgeries, type Try } from "../support/forgeries.ts";
 import { signedHeaders } from "../support/slack-bench.ts";

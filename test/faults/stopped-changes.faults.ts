@@ -4,7 +4,8 @@ import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeF
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { rereading } from "../../demo/bot.ts";
-import { type Bot, startBot } from "../../src/app/start-bot.ts";
+import type { Bot } from "../../src/app/bot.ts";
+import { startBot } from "../../src/app/start-bot.ts";
 import { accept, accepted } from "../support/accepting.ts";
 import { breakStore, mendStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -1,8 +1,8 @@
 // Groups: where they come from, which are weak, and how sure we are of a person.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { circlesOf, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
 import { asGroupName } from "../../src/core/ids.ts";
+import { circlesOf, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import {
   assuranceOf,

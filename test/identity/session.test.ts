@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { isRefusal } from "../../src/core/refusal.ts";
 import type { SignIn } from "../../src/core/records/sign-in.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
 import { beginSignIn, checkAccount, type SignInEvent, step } from "../../src/identity/session.ts";
 import { account, proven, secrets, start } from "./make.ts";
 

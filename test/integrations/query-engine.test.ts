@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
-import type { EffectChange } from "../../src/core/records/plan.ts";
 import { check } from "../../src/core/config/settings.ts";
+import type { EffectChange } from "../../src/core/records/plan.ts";
 import { effects } from "../../src/integrations/query-engine/effects.ts";
 import { queryOf } from "../../src/integrations/query-engine/query.ts";
 import { settings } from "../../src/integrations/query-engine/settings.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { Jobs } from "../../src/core/ports/jobs.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { Lane } from "../../src/jobs/lanes.ts";
 import type { Hint, QueueNeeds, QueueSource } from "../../src/jobs/queue.ts";
 import { startQueuedJobs } from "../../src/jobs/queued.ts";

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diffAttachment, planParts } from "../../src/changes/render/request.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import type { Plan, PreviewedChange } from "../../src/core/records/plan.ts";
+import type { PreviewedChange } from "../../src/core/records/object-change.ts";
+import type { Plan } from "../../src/core/records/plan.ts";
 import { planChanges } from "../../src/dispatch/plan/drift.ts";
 import { sampleRequest } from "../store/samples.ts";
 

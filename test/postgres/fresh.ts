@@ -3,12 +3,12 @@ import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
 import pg from "pg";
 import { sealRecord } from "../../src/audit/chain.ts";
-import { localClock } from "../../src/core/time/system-clock.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import { localClock } from "../../src/core/time/system-clock.ts";
 import { addressIn } from "../../src/store/postgres/address.ts";
 import { type ReachedDatabase, reachDatabase } from "../../src/store/postgres/open.ts";
-import type { PostgresSettings } from "../../src/store/postgres/settings.ts";
+import type { PostgresSettings } from "../../src/store/postgres/session.ts";
 import type { StoreOptions } from "../../src/store/store-on.ts";
 import { random, silent, temporaryDirectory } from "../store/samples.ts";
 

@@ -1,7 +1,7 @@
 // One of several processes that race each other on one database: it does what it is told and says what it won.
 import { sealRecord } from "../../src/audit/chain.ts";
-import { localClock } from "../../src/core/time/system-clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import { localClock } from "../../src/core/time/system-clock.ts";
 import { reachDatabase } from "../../src/store/postgres/open.ts";
 import { random, requestId, sampleEvent, sampleRequest, silent } from "../store/samples.ts";
 import { settingsFor } from "./fresh.ts";

@@ -3,8 +3,9 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rereading } from "../../demo/bot.ts";
+import type { Bot } from "../../src/app/bot.ts";
+import { startBot } from "../../src/app/start-bot.ts";
 import type { Log } from "../../src/core/ports/log.ts";
-import { type Bot, startBot } from "../../src/app/start-bot.ts";
 import { callerTokens } from "../support/caller.ts";
 import { identitySecrets, type Place } from "../support/town.ts";
 

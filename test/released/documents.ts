@@ -1,7 +1,7 @@
 // Documents that a JSON Schema takes: each key of it with each kind of value, in the smallest document that may hold it.
 import fc from "fast-check";
-import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
+import type { Json, JsonObject } from "../../src/core/json/json.ts";
 
 /** How deep a part may stand in itself. */
 const mostNested = 2;

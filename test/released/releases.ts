@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Param } from "../../src/core/verbs/params.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
+import type { Param } from "../../src/core/verbs/params.ts";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Family, families } from "../../src/app/metrics/families.ts";
 import { eventKinds } from "../../src/audit/events/index.ts";
 import { cliCommands } from "../../src/cli/commands.ts";
 import { readConfig } from "../../src/cli/settings.ts";
@@ -9,7 +10,6 @@ import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { type Family, families } from "../../src/app/metrics/families.ts";
 import { keptDemo } from "./kept-demo.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";

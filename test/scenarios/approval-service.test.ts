@@ -12,10 +12,10 @@ import { compactVerify, createLocalJWKSet, decodeJwt, exportJWK, generateKeyPair
 import { parse } from "yaml";
 import { extAuthz } from "../../deploy/approval-service/envoy/ext-authz.ts";
 import { sealRecord } from "../../src/audit/chain.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { digestOf, digestOfText } from "../../src/core/json/digest.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { runCli } from "../cli/capture.ts";
 import { silent } from "../store/samples.ts";

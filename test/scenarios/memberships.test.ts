@@ -1,8 +1,8 @@
 // Memberships in other systems that end by themselves: one call under a record, looked up when unknown, read back.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { RoleConfig } from "../../src/core/records/access.ts";
 import type { Config } from "../../src/core/config/config.ts";
+import type { RoleConfig } from "../../src/core/records/access.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { breathMs, errorsOf, hurried, isRecorded, recorded, timePasses } from "../support/story.ts";

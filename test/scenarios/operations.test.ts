@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Bot } from "../../src/app/start-bot.ts";
+import type { Bot } from "../../src/app/bot.ts";
 import { type Family, families } from "../../src/app/metrics/families.ts";
 import { processFamilies } from "../../src/app/metrics/registry.ts";
 import { onDashboard, rules, tellingIn, wrongIn } from "../deploy/watched.ts";

@@ -1,9 +1,9 @@
 // Several grants of one membership: there is only one to give and to take, and it stays until the last of them ends.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { RoleConfig } from "../../src/core/records/access.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import type { Member, MembershipOutcome } from "../../src/core/ports/access-targets.ts";
+import type { RoleConfig } from "../../src/core/records/access.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { type Granting, granted, hears, startGranting } from "../support/granting.ts";
 import { breathMs, hurried, isRecorded, recorded, timePasses } from "../support/story.ts";

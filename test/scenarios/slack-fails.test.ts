@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
 import type { Fault } from "../../demo/slack/faults.ts";
-import type { Bot } from "../../src/app/start-bot.ts";
+import type { Bot } from "../../src/app/bot.ts";
 import { longPause } from "../support/pause.ts";
 import { recordingLog } from "../support/slack-bench.ts";
 import { ana, startTown } from "../support/town.ts";

@@ -1,11 +1,11 @@
 // A rollback's trace, from what was typed to what was read back: joined by the request, across two runs of the bot, without a word of people's.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { RequestId } from "../../src/core/ids.ts";
 import { requestTrace } from "../../src/app/tracing/request-trace.ts";
+import type { RequestId } from "../../src/core/ids.ts";
+import { type CollectedSpan, startCollector } from "../app/tracing/collector.ts";
 import { ask, idOf, until } from "../support/story.ts";
 import { ana, ben, finn, startTown } from "../support/town.ts";
-import { type CollectedSpan, startCollector } from "../app/tracing/collector.ts";
 
 test("command, plan, votes, execution, write and verification are one story, also when the bot was started anew in between", async (t) => {
   const collector = await startCollector();

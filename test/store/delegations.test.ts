@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import type { Delegation } from "../../src/core/records/delegation.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import { type Store, StoreUnavailable } from "../../src/core/ports/store.ts";
+import type { Delegation } from "../../src/core/records/delegation.ts";
 import { manualClock, temporaryDirectory, temporaryStore } from "./samples.ts";
 
 const now = manualClock().now();

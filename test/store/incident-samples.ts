@@ -1,10 +1,10 @@
 // Incidents as they are stored, for tests that need no bot.
 import { incidents } from "../../src/config/sections/incidents.ts";
+import { readSetting } from "../../src/core/config/settings.ts";
 import { asHumanId } from "../../src/core/ids.ts";
+import type { Store } from "../../src/core/ports/store.ts";
 import type { Incident, TimelineEntry } from "../../src/core/records/incident.ts";
 import type { Report } from "../../src/core/records/incident-report.ts";
-import type { Store } from "../../src/core/ports/store.ts";
-import { readSetting } from "../../src/core/config/settings.ts";
 import { openIncident } from "../../src/features/incidents/model/open.ts";
 
 /** 2027-01-15 08:00 UTC */

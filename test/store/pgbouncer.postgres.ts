@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import pg from "pg";
+import { queueDatabaseOf } from "../../src/app/database.ts";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import { postgresQueue } from "../../src/jobs/bullmq/postgres.ts";
-import { queueDatabaseOf } from "../../src/app/database.ts";
 import { poolConfig } from "../../src/store/postgres/settings.ts";
 import { defaultLimits } from "../contracts/jobs.ts";
 import { freshDatabase, reached, settingsFor, sql, storeAt } from "../postgres/fresh.ts";

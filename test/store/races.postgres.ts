@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
-import { localClock } from "../../src/core/time/system-clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import { localClock } from "../../src/core/time/system-clock.ts";
 import { migrations } from "../../src/store/migrations/index.ts";
 import { migrateDatabase } from "../../src/store/postgres/migrate-alone.ts";
 import { freshDatabase, settingsFor, sql, storeAt } from "../postgres/fresh.ts";

@@ -6,8 +6,9 @@ import { inspect } from "node:util";
 import { Worker } from "node:worker_threads";
 import pg from "pg";
 import { rereading } from "../../demo/bot.ts";
+import type { Bot } from "../../src/app/bot.ts";
+import { startBot } from "../../src/app/start-bot.ts";
 import type { Pace } from "../../src/integrations/slack/outbox/pace.ts";
-import { type Bot, startBot } from "../../src/app/start-bot.ts";
 import type { NumberedErrand, WorkerReply } from "../../src/store/messages.ts";
 import { JumpClock } from "./jump-clock.ts";
 

@@ -1,10 +1,11 @@
 // An outside system by script: notices, found by the key in them, and runs, which take a while and may begin late.
-import { defineChange } from "../../src/core/verbs/action.ts";
+
 import { textAt } from "../../src/core/json/json.ts";
-import { rest } from "../../src/core/verbs/params.ts";
-import type { EffectChange } from "../../src/core/records/plan.ts";
 import type { Effect, EffectKey, EffectSystem, Look, Sent } from "../../src/core/ports/effects.ts";
+import type { EffectChange } from "../../src/core/records/plan.ts";
 import { refuse } from "../../src/core/refusal.ts";
+import { defineChange } from "../../src/core/verbs/action.ts";
+import { rest } from "../../src/core/verbs/params.ts";
 
 type Next = "lost-before" | "lost-after" | "refused" | "killed-before" | "killed-after";
 

@@ -1,6 +1,7 @@
 // The outbox part of a store in memory, with the rules of its port, for tests of what sends it.
-import type { OutboxListener, OutboxMessage, OutboxRow, SentMessage } from "../../src/core/records/outbox.ts";
+
 import type { OutboxReads } from "../../src/core/ports/store.ts";
+import type { OutboxListener, OutboxMessage, OutboxRow, SentMessage } from "../../src/core/records/outbox.ts";
 
 export interface MemoryOutbox extends OutboxReads, OutboxListener {
   put(message: OutboxMessage, now: number): number;

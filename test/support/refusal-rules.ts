@@ -1,8 +1,8 @@
 // What every refusal owes the person who reads it: plain words, and commands that can be pasted and are not refused for their form.
 import { verbs } from "../../src/commands/index.ts";
+import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import type { Param } from "../../src/core/verbs/params.ts";
-import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { isBuiltInKind } from "../../src/dispatch/parse/kind-words.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { readTarget } from "../../src/dispatch/parse/target.ts";

@@ -1,7 +1,7 @@
 // What tired people make of a verb's examples: a word left out, a misspelled name, a wrong flag, a wrong number or duration.
 import { verbs } from "../../src/commands/index.ts";
-import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { verbWord } from "../../src/core/verbs/verb-words.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Bot } from "../../src/app/bot.ts";
+import type { Stopped } from "../../src/app/operations/ready.ts";
+import { findBot } from "../../src/app/server/control-client.ts";
 import { checkChanges } from "../../src/cli/doctor/changes.ts";
 import type { Patient } from "../../src/cli/doctor/finding.ts";
 import type { Log, LogFields } from "../../src/core/ports/log.ts";
-import type { Bot } from "../../src/app/start-bot.ts";
-import { findBot } from "../../src/app/server/control-client.ts";
-import type { Stopped } from "../../src/app/operations/ready.ts";
 import { rules } from "../deploy/watched.ts";
 import { longPause, pause } from "./pause.ts";
 import type { Place } from "./town.ts";

@@ -1,8 +1,8 @@
 // The ways to tamper with a log, by what an attacker with the database could do, and what verification must name (F4).
 import { chainStart, recordOf } from "../../src/audit/chain.ts";
-import type { AuditEvent, AuditRecord } from "../../src/core/records/audit.ts";
 import { canonicalJson, digestOf } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
+import type { AuditEvent, AuditRecord } from "../../src/core/records/audit.ts";
 import { eventNumber, linesOf, timeOf } from "../audit/logs.ts";
 
 const parse = (line: string | undefined): AuditRecord => JSON.parse(line ?? "") as AuditRecord;

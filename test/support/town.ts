@@ -12,14 +12,15 @@ import { demoConfig } from "../../demo/config.ts";
 import type { LocalSlack, LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
+import type { Bot, BotOptions } from "../../src/app/bot.ts";
+import { startBot } from "../../src/app/start-bot.ts";
 import { sealRecord } from "../../src/audit/chain.ts";
 import { exportLines } from "../../src/audit/export.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
-import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { Log } from "../../src/core/ports/log.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import type { AuditRecord } from "../../src/core/records/audit.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
-import { type Bot, type BotOptions, startBot } from "../../src/app/start-bot.ts";
 import { openStore } from "../../src/store/open.ts";
 import { settledDemo } from "./settled-demo.ts";
 

@@ -1,6 +1,6 @@
 // Each tracker, opened on its stand-in.
 
-import type { TrackerSettings } from "../../src/core/ports/tracker.ts";
+import type { TrackerSettings } from "../../src/core/config/tracker.ts";
 import { githubIssues } from "../../src/integrations/github-issues/index.ts";
 import { standIn as onGitHub } from "../../src/integrations/github-issues/stand-in.ts";
 import { gitlabIssues } from "../../src/integrations/gitlab-issues/index.ts";

@@ -1,7 +1,7 @@
 // Runs the stand-in for the Spark Operator in the sample cluster.
 import { hash } from "node:crypto";
-import type { JsonObject as Given } from "../../../src/core/json/json.ts";
 import { kept } from "../../../src/core/async/kept.ts";
+import type { JsonObject as Given } from "../../../src/core/json/json.ts";
 import { appLabel, driverOf } from "../../../src/kubernetes/spark/application.ts";
 import type { Step } from "../../spark/job.ts";
 import { type Specs, stepOf, watchedLabel } from "../../spark/operator.ts";

@@ -1,10 +1,10 @@
 // Rights in the sample cluster once people sign in: they read, an approval adds what its verb takes, and the bot acts as them.
 
-import { catalogueManifests, grantedRoles } from "../../../src/features/access/model/manifests.ts";
 import { verbs } from "../../../src/commands/index.ts";
-import type { AccessConfig } from "../../../src/core/records/access.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { roleOf } from "../../../src/core/kube/role.ts";
+import type { AccessConfig } from "../../../src/core/records/access.ts";
+import { catalogueManifests, grantedRoles } from "../../../src/features/access/model/manifests.ts";
 import { rbacObjects } from "../../../src/kubernetes/rbac.ts";
 import { demoPeople } from "../../idp/people.ts";
 import { DEMO_ACCOUNT } from "../../runbooks.ts";

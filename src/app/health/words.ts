@@ -1,7 +1,8 @@
 // What those who run the bot are told when a part of it stops or goes on working: one message for all that is new.
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { bold, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import { partList } from "../../core/parts.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import type { News } from "./step.ts";
 
 export function newsMessage(news: readonly News[]): Message {

@@ -1,7 +1,8 @@
 // The store with a stopwatch around its transactions, counting what they recorded once it is durable.
-import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
+
 import { textAt } from "../../core/json/json.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../core/ports/store.ts";
+import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
 import { requestStates } from "../../core/records/request.ts";
 import type { Stopwatch } from "./measured-surface.ts";
 import type { Metrics } from "./registry.ts";

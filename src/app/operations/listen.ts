@@ -1,7 +1,7 @@
 // The listener for whoever supervises the bot, in a thread of its own: `/healthz` is not on the main loop's mercy.
 import { Worker } from "node:worker_threads";
-import type { Log } from "../../core/ports/log.ts";
 import type { WebResponse } from "../../core/http/route.ts";
+import type { Log } from "../../core/ports/log.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import type { FromListener, ListenerOrders, ToListener } from "./messages.ts";
 

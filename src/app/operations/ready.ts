@@ -1,7 +1,8 @@
 // `/readyz`: what does not work and since when, as JSON; parts may be left out of the question.
+
+import type { WebResponse } from "../../core/http/route.ts";
 import { partList, runbookOf } from "../../core/parts.ts";
 import { type PartHealth, partName } from "../../core/ports/health.ts";
-import type { WebResponse } from "../../core/http/route.ts";
 
 export interface Standing {
   /** Why the process takes nothing in (it starts, or stops), or null. */

@@ -1,15 +1,15 @@
 // `POST /admission/CLUSTER`: Kubernetes' AdmissionReview. Anybody can ask, so a refusal tells nothing of any request.
 
+import type { Route } from "../../core/http/route.ts";
+import { plain } from "../../core/http/route.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { isJsonObject, mapAt, textAt } from "../../core/json/json.ts";
-import { requestAnnotation } from "../../core/kube/kube.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
+import { requestAnnotation } from "../../core/kube/kube.ts";
 import type { Admission } from "../../dispatch/admission.ts";
 import { isAdmitted } from "../../dispatch/admission.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Route } from "../../core/http/route.ts";
-import { plain } from "../../core/http/route.ts";
 
 export function admissionRoutes(deps: Pick<Deps, "store" | "config">): readonly Route[] {
   const { http, clusters, command } = deps.config;

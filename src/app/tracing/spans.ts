@@ -1,9 +1,9 @@
 // Spans by OpenTelemetry: what is under way is kept per call chain, and the record says what happened within it.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Context, ROOT_CONTEXT, type Span, SpanStatusCode, type Tracer, trace } from "@opentelemetry/api";
-import type { AuditRecord } from "../../core/records/audit.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Spans } from "../../core/ports/spans.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { requestTrace } from "./request-trace.ts";
 

@@ -1,7 +1,8 @@
 // The pages of a sign-in, at `identity.baseUrl`: they translate between browser and flow, and decide nothing.
+
+import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type SignInFlow, signInPaths } from "../../dispatch/sign-in/flow.ts";
-import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import { type SignInCookie, signInCookie } from "./cookie.ts";
 import { page, sendTo, withCommandsAs } from "./page.ts";
 

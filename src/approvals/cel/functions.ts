@@ -1,6 +1,6 @@
 // The operators and functions of conditions, with the types they take: a part of CEL's standard definitions.
 import type { Expr } from "./expression.ts";
-import { type Checking, checkPattern, constantTexts, typeOf, valueType } from "./type-check.ts";
+import { type Checking, checkPattern, constantTexts, valueType } from "./type-context.ts";
 import { bool, type CelType, fitTogether, int, listOf, open, text, typeWords } from "./types.ts";
 
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
@@ -50,9 +50,13 @@ const others: Readonly<Record<string, (taken: Taken) => CelType>> = Object.assig
 /** For people: without the signs of the parser. */
 const names = [...Object.keys(simple), ...Object.keys(others)].filter((name) => /^[a-zA-Z]+$/.test(name));
 
-export function callType({ function: name, target, args }: Call, checking: Checking): CelType {
+export function callType(
+  { function: name, target, args }: Call,
+  checking: Checking,
+  typeOf: (expr: Expr) => CelType,
+): CelType {
   const exprs = target === undefined ? args : [target, ...args];
-  const types = exprs.map((expr) => typeOf(expr, checking));
+  const types = exprs.map((expr) => typeOf(expr));
   const special = others[name];
   if (special !== undefined) return special({ types, exprs, checking });
   const known = simple[name];

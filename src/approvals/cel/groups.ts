@@ -1,6 +1,6 @@
 // What an expression looks for of people, so that not to know it is not taken for its not being so.
 import { type Expr, partsOf, readExpression } from "./expression.ts";
-import { constantTexts } from "./type-check.ts";
+import { constantTexts } from "./type-context.ts";
 
 /** By the names that expressions have for them: who asks, and who gains access. */
 export const people = ["who", "beneficiary"] as const;

@@ -1,5 +1,5 @@
 // When an expression over `now` may change its answer, whatever else it is about.
-import type { Condition } from "../../core/policy/policy.ts";
+import type { Condition } from "../../core/policy/match.ts";
 import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
 import { nowValue } from "./environment.ts";
 import { type Expr, type Expression, type Outcome, partsOf, readExpression } from "./expression.ts";

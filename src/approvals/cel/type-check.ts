@@ -1,44 +1,12 @@
 // Is an expression right before anything is known? Names, fields, types and words are checked when the policy is loaded.
-import { compilePattern } from "../policy/reason.ts";
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
-import {
-  argumentDomains,
-  bool,
-  type CelType,
-  type Domain,
-  declared,
-  fitTogether,
-  int,
-  listOf,
-  open,
-  text,
-  typed,
-  typeWords,
-} from "./types.ts";
-
-export interface TypeProblem {
-  readonly says: string;
-  readonly came?: string;
-  readonly known?: readonly string[];
-}
-
-/** A word that an expression compares with something out of a known list. */
-export interface AskedWord {
-  readonly domain: Domain;
-  readonly word: string;
-  readonly isTyped: boolean;
-}
+import { type AskedWord, type Checking, type TypeProblem, valueType } from "./type-context.ts";
+import { bool, type CelType, declared, fitTogether, int, listOf, open, text, typeWords } from "./types.ts";
 
 export interface TypeChecked {
   readonly problems: readonly TypeProblem[];
   readonly asked: readonly AskedWord[];
-}
-
-export interface Checking {
-  readonly scope: Readonly<Record<string, CelType>>;
-  readonly problem: (says: string, came?: string, known?: readonly string[]) => CelType;
-  readonly ask: (asked: AskedWord) => void;
 }
 
 /** The library checks no types: an expression it would only refuse while somebody waits is refused here. */
@@ -69,7 +37,7 @@ export function typeOf(expr: Expr, checking: Checking): CelType {
     case "selectExpr":
       return fieldType(exprKind.value, checking);
     case "callExpr":
-      return callType(exprKind.value, checking);
+      return callType(exprKind.value, checking, (one) => typeOf(one, checking));
     case "listExpr":
       return listType(exprKind.value.elements, checking);
     case "comprehensionExpr":
@@ -108,14 +76,6 @@ function fieldType({ operand, field, testOnly }: Select, checking: Checking): Ce
   return testOnly ? bool : found;
 }
 
-/** Of a map: only the arguments have names that are known, and some of them values that are. */
-export function valueType({ exprKind }: Expr, key: string, { ask }: Checking): CelType {
-  if (exprKind.case !== "identExpr" || exprKind.value.name !== "args") return text;
-  ask({ domain: "argument", word: key, isTyped: true });
-  const domain = argumentDomains[key];
-  return domain === undefined ? text : typed(domain);
-}
-
 function listType(elements: readonly Expr[], checking: Checking): CelType {
   const [first, ...others] = elements.map((element) => typeOf(element, checking));
   if (first === undefined) return listOf(open);
@@ -140,21 +100,4 @@ function loopType({ iterRange, iterVar, accuVar, accuInit, loopStep, result }: L
   });
   const stepped = typeOf(loopStep, inner(typeOf(accuInit, checking)));
   return typeOf(result, inner(stepped));
-}
-
-/** The texts that an expression is, written out: a word, or a list of words. */
-export function constantTexts({ exprKind }: Expr): readonly string[] {
-  if (exprKind.case === "listExpr") return exprKind.value.elements.flatMap(constantTexts);
-  if (exprKind.case !== "constExpr" || exprKind.value.constantKind.case !== "stringValue") return [];
-  return [exprKind.value.constantKind.value];
-}
-
-/** A pattern must be written out, so that it is read at load and not while somebody waits. */
-export function checkPattern(pattern: Expr | undefined, { problem }: Checking): void {
-  const [text] = pattern?.exprKind.case === "constExpr" ? constantTexts(pattern) : [];
-  if (text === undefined) problem("the pattern of matches must be written out as a text");
-  else {
-    const compiled = compilePattern(text);
-    if (compiled.kind === "bad") problem(`“${text}” is not a pattern in RE2 syntax: ${compiled.says}`);
-  }
 }

@@ -1,5 +1,7 @@
 // Moments at which a rule or a freeze may begin or end to match: windows, hours, days of calendars, expressions over `now`.
-import type { Freeze, Match } from "../../core/policy/policy.ts";
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Freeze } from "../../core/policy/policy.ts";
 import { turnsOf } from "../cel/turns.ts";
 import { beginnings, midnights, type Span } from "./local-time.ts";
 

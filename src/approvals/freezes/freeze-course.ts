@@ -1,11 +1,13 @@
 // When a freeze can stop something: its window, and what its rule asks of the time. For telling people, never for deciding.
-import type { Freeze, Match } from "../../core/policy/policy.ts";
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Freeze } from "../../core/policy/policy.ts";
 import { mayHold } from "../cel/turns.ts";
 import { together } from "../policy/condition.ts";
+import { timeConditions } from "../policy/match-time.ts";
 import { edgesOf, edgesOfWindow } from "./edges.ts";
 import { isInForce } from "./freeze.ts";
 import { type Times, timesOf } from "./freeze-times.ts";
-import { timeConditions } from "../policy/match-time.ts";
 
 /** Most turns are near; the furthest is that of a freeze that comes once a year. */
 const spans = [9, 40, 400] as const;

@@ -1,8 +1,9 @@
 // Freezes that people set, as the policy's own: decided by the same code, beside those of the configuration.
 
+import type { Match } from "../../core/policy/match.ts";
+import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
 import type { SetFreeze } from "../../core/records/freezes.ts";
 import { windowPlaceWords } from "../../core/records/freezes.ts";
-import type { Freeze, Match, Policy, Question } from "../../core/policy/policy.ts";
 import { partsOf } from "../policy/implied.ts";
 import { freezes } from "../policy/policy.ts";
 

@@ -1,12 +1,12 @@
 // Asking people, ring by ring: nobody twice in one ring, nobody while somebody already looks.
-import { type Refusal, refuse } from "../../core/refusal.ts";
+
 import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { audit } from "./audit-drafts.ts";
-import type { LifeContext, LifeEvent } from "./events.ts";
-import type { Stepped } from "./life.ts";
+import type { LifeContext, LifeEvent, Ring, Stepped } from "./events.ts";
 import { isLooking } from "./looking.ts";
+import { putOffMs, ringJob } from "./rings.ts";
 import { detailsOf } from "./words.ts";
-import { putOffMs, type Ring, ringJob } from "./rings.ts";
 
 type RingEvent = Extract<LifeEvent, { kind: "ring" }>;
 

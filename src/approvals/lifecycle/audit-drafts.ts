@@ -1,7 +1,8 @@
 // Audit events about a request, filled in from its record.
-import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
+
 import type { JsonObject } from "../../core/json/json.ts";
 import { type Person, refOf } from "../../core/person.ts";
+import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Effect } from "./events.ts";
 

@@ -1,17 +1,16 @@
 // Break-glass in the life of a request: from waiting to approved without its missing votes, for exactly what was shown.
 
-import type { BrokenGlass } from "../../core/records/break-glass.ts";
 import { refOf } from "../../core/person.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { BrokenGlass } from "../../core/records/break-glass.ts";
 import { type Request, standingGlass } from "../../core/records/request.ts";
-import { audit } from "./audit-drafts.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { neverAnAgent } from "../policy/break-glass.ts";
-import type { LifeContext, LifeEvent } from "./events.ts";
-import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
-import type { Stepped } from "./life.ts";
-import { againWords, detailsOf } from "./words.ts";
-import { startAt } from "./planned-start.ts";
 import { countingVotes, stillNeeded } from "../quorum/who-counts.ts";
+import { audit } from "./audit-drafts.ts";
+import type { LifeContext, LifeEvent, Stepped } from "./events.ts";
+import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
+import { startAt } from "./planned-start.ts";
+import { againWords, detailsOf } from "./words.ts";
 
 type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
 

@@ -1,19 +1,19 @@
 // The course of a request without its votes and its execution: posted, planned anew, out of time, taken back.
-import { agentWords } from "../../core/records/agent.ts";
+
 import { isHuman } from "../../core/person.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { agentWords } from "../../core/records/agent.ts";
 import { type Request, standingVotes, type Vote, withoutGlass } from "../../core/records/request.ts";
-import { audit } from "./audit-drafts.ts";
-import type { Effect, LifeContext, LifeEvent } from "./events.ts";
-import { expireJob, recoverJob } from "./jobs.ts";
-import type { Stepped } from "./life.ts";
-import { counted } from "./votes.ts";
-import { detailsOf } from "./words.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { meetingEach } from "../policy/strictest.ts";
 import { neededWords } from "../quorum/needed.ts";
+import { mayStop } from "../quorum/who-counts.ts";
+import { audit } from "./audit-drafts.ts";
+import type { Effect, LifeContext, LifeEvent, Stepped } from "./events.ts";
+import { expireJob, recoverJob } from "./jobs.ts";
 import { expiresAt } from "./planned-start.ts";
 import { ringJobs } from "./rings.ts";
-import { meetingEach } from "../policy/strictest.ts";
-import { mayStop } from "../quorum/who-counts.ts";
+import { counted } from "./votes.ts";
+import { detailsOf } from "./words.ts";
 
 type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
 

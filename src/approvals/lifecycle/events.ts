@@ -1,17 +1,15 @@
 // What can happen to a request, and what follows from it, as data.
 
-import type { AuditEvent } from "../../core/records/audit.ts";
-import type { Loan } from "../../core/records/delegation.ts";
-import type { Digest } from "../../core/json/digest.ts";
-import type { HaltSetting } from "../../core/records/halt.ts";
 import type { GroupName, HumanId, Nonce, RequestId } from "../../core/ids.ts";
-import type { Assurance, Person, PersonRef } from "../../core/person.ts";
-import type { Invocation, Plan } from "../../core/records/plan.ts";
+import type { Digest } from "../../core/json/digest.ts";
+import type { Assurance, Loan, Person, PersonRef } from "../../core/person.ts";
 import type { Decision, Requirement } from "../../core/policy/policy.ts";
 import type { JobKind } from "../../core/ports/store.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import type { HaltSetting } from "../../core/records/halt.ts";
+import type { Invocation, Plan } from "../../core/records/plan.ts";
+import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { StepRecord, StepUpProof } from "../../core/records/request.ts";
-import type { Ring } from "./rings.ts";
 
 /** A vote as it arrives: everything is held against the record, nothing is believed. */
 export interface VoteCast {
@@ -179,3 +177,14 @@ export type Effect =
   | ({ readonly kind: "ask" } & Ringing)
   | { readonly kind: "tell"; readonly whom: readonly PersonRef[]; readonly says: string }
   | { readonly kind: "free-locks" };
+
+export const rings = [1, 2, 3] as const;
+
+export type Ring = (typeof rings)[number];
+
+export interface Stepped {
+  /** Its revision is one more than before; store it by compare-and-set on the revision before. */
+  readonly request: Request;
+  /** In order; audit events are recorded in the same transaction as the request, before anything else happens. */
+  readonly effects: readonly Effect[];
+}

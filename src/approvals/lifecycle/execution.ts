@@ -2,7 +2,6 @@
 
 import type { Powers } from "../../core/records/incident-powers.ts";
 import { changesOnlySettings, procedureIn } from "../../core/records/plan.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import {
   type Execution,
   type Request,
@@ -11,15 +10,15 @@ import {
   standingVotes,
   withoutGlass,
 } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { isDenied, quorumOf, stillNeeded, whyNot } from "../quorum/who-counts.ts";
 import { audit } from "./audit-drafts.ts";
-import type { Effect, Holder, LifeContext, LifeEvent } from "./events.ts";
-import { expireJob, recoverJob } from "./jobs.ts";
-import type { Stepped } from "./life.ts";
 import { voidedEffects, voidVotes } from "./course.ts";
+import type { Effect, Holder, LifeContext, LifeEvent, Stepped } from "./events.ts";
+import { expireJob, recoverJob } from "./jobs.ts";
 import { powersAfter, underBoth } from "./powers.ts";
 import { counted } from "./votes.ts";
 import { detailsOf, haltedNow } from "./words.ts";
-import { isDenied, quorumOf, stillNeeded, whyNot } from "../quorum/who-counts.ts";
 
 type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
 

@@ -1,12 +1,11 @@
 // The life of a request: one pure step per event; everything that follows is told as effects.
 
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
-import type { Effect, LifeContext, LifeEvent } from "./events.ts";
-import { digestJob } from "./jobs.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { ring } from "./asking.ts";
 import { breakGlass } from "./break-glass.ts";
 import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./course.ts";
+import type { Effect, LifeContext, LifeEvent, Stepped } from "./events.ts";
 import {
   abandoned,
   alreadyDone,
@@ -20,18 +19,12 @@ import {
   waits,
   writtenAll,
 } from "./execution.ts";
+import { digestJob } from "./jobs.ts";
 import { look, lookAway, lookOver, settled } from "./looking.ts";
 import { decidedAgain } from "./powers.ts";
+import { whyUnreadable } from "./unreadable.ts";
 import { vote, withdraw } from "./votes.ts";
 import { detailsOf, endWords } from "./words.ts";
-import { whyUnreadable } from "./unreadable.ts";
-
-export interface Stepped {
-  /** Its revision is one more than before; store it by compare-and-set on the revision before. */
-  readonly request: Request;
-  /** In order; audit events are recorded in the same transaction as the request, before anything else happens. */
-  readonly effects: readonly Effect[];
-}
 
 /**
  * Pure: the same request, event and context give the same step. A refusal changes nothing; events that arrive twice are

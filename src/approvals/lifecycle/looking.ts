@@ -1,12 +1,11 @@
 // "I'm looking": said on the card so that others need not come too. No right follows from it.
 import { type Person, refOf } from "../../core/person.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import { isOver, type Looking, type Request, standingVotes } from "../../core/records/request.ts";
-import { audit } from "./audit-drafts.ts";
-import type { Effect, LifeContext, LifeEvent } from "./events.ts";
-import type { Stepped } from "./life.ts";
-import { detailsOf } from "./words.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { mayVote } from "../quorum/may-vote.ts";
+import { audit } from "./audit-drafts.ts";
+import type { Effect, LifeContext, LifeEvent, Stepped } from "./events.ts";
+import { detailsOf } from "./words.ts";
 
 /** Whoever has not voted by then is not looking any more. */
 export const lookingMs = 15 * 60_000;

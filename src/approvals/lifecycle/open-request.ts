@@ -2,28 +2,28 @@
 
 import { changeView } from "../../changes/view.ts";
 import { accountCannot } from "../../core/account.ts";
-import type { Digest } from "../../core/json/digest.ts";
 import type { Nonce, RequestId } from "../../core/ids.ts";
-import type { Powers } from "../../core/records/incident-powers.ts";
+import type { Digest } from "../../core/json/digest.ts";
+import type { Thread } from "../../core/messages/thread.ts";
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
-import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
+import type { Powers } from "../../core/records/incident-powers.ts";
+import type { Invocation, Plan } from "../../core/records/plan.ts";
+import type { Request, Under } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request, Thread, Under } from "../../core/records/request.ts";
-import { audit, relaxedIn } from "./audit-drafts.ts";
+import { checkReason } from "../policy/reason.ts";
+import { checkTickets, ticketsIn } from "../policy/ticket.ts";
 import { votesIn, waysToCast } from "../quorum/casting.ts";
 import { demandsOf } from "../quorum/demands.ts";
-import type { Effect } from "./events.ts";
 import { hoursWords, nextOpening } from "../quorum/hours.ts";
-import { executeJob, expireJob } from "./jobs.ts";
-import type { Stepped } from "./life.ts";
 import { missingWords, neededWords, needWords } from "../quorum/needed.ts";
 import { isOwn } from "../quorum/own.ts";
-import { expiresAt, startAt, startBefore } from "./planned-start.ts";
 import { couldEverMeet, solve, type Voter, withAnybody } from "../quorum/quorum.ts";
-import { checkReason } from "../policy/reason.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
-import { checkTickets, ticketsIn } from "../policy/ticket.ts";
+import { audit, relaxedIn } from "./audit-drafts.ts";
+import type { Effect, Stepped } from "./events.ts";
+import { executeJob, expireJob } from "./jobs.ts";
+import { expiresAt, startAt, startBefore } from "./planned-start.ts";
 
 export interface Opening {
   readonly id: RequestId;

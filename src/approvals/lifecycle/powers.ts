@@ -1,17 +1,17 @@
 // A request whose incident no longer relaxes it needs the usual approvals too. The votes that it has still count.
-import type { Powers } from "../../core/records/incident-powers.ts";
+
 import type { Decision } from "../../core/policy/policy.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Powers } from "../../core/records/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
-import { audit } from "./audit-drafts.ts";
-import type { Effect, LifeContext } from "./events.ts";
-import { expireJob } from "./jobs.ts";
-import type { Stepped } from "./life.ts";
-import { counted } from "./votes.ts";
-import { detailsOf } from "./words.ts";
-import { nextStageJob } from "./rings.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { covers } from "../policy/steps.ts";
 import { meetingEach } from "../policy/strictest.ts";
+import { audit } from "./audit-drafts.ts";
+import type { Effect, LifeContext, Stepped } from "./events.ts";
+import { expireJob } from "./jobs.ts";
+import { nextStageJob } from "./rings.ts";
+import { counted } from "./votes.ts";
+import { detailsOf } from "./words.ts";
 
 /** A request under way must satisfy the policy that it was asked under and the one in force now. */
 export function underBoth(request: Request, decision: Decision): Request {

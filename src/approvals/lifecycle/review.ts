@@ -1,8 +1,8 @@
 // The review of a break-glass use: who may say what they think of it, and when it is done.
 
-import type { Review } from "../../core/records/break-glass.ts";
 import { isHuman, refOf } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
+import type { Review } from "../../core/records/break-glass.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 /** Pure. Done with the verdict that makes them enough; one “not-ok” among them and the whole is not ok. */

@@ -1,10 +1,8 @@
 // The rings in which people are asked: who is on shift, then everybody who can, then those who can find somebody.
 import type { Request } from "../../core/records/request.ts";
-import type { Effect } from "./events.ts";
 import { nextOpening } from "../quorum/hours.ts";
-
-export const rings = [1, 2, 3] as const;
-export type Ring = (typeof rings)[number];
+import type { Effect } from "./events.ts";
+import { type Ring, rings } from "./events.ts";
 
 /** While somebody looks, the next ring waits so much longer, once. */
 export const putOffMs = 10 * 60_000;

@@ -1,6 +1,7 @@
 // A request whose secret values don't open with the store's key: what of its life still goes on, and what is said of it.
-import { type Refusal, refuse } from "../../core/refusal.ts";
+
 import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { LifeEvent } from "./events.ts";
 
 /** These would have somebody approve, or the bot do, what nobody can read. */

@@ -2,20 +2,19 @@
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { isHuman, refOf } from "../../core/person.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import { type Request, standingGlass, standingVotes, type Vote, withoutGlass } from "../../core/records/request.ts";
-import { audit, relaxedIn } from "./audit-drafts.ts";
-import type { Effect, LifeContext, LifeEvent, VoteCast } from "./events.ts";
-import { executeJob, expireJob } from "./jobs.ts";
-import type { Stepped } from "./life.ts";
-import { againWords, detailsOf } from "./words.ts";
-import { mayVote } from "../quorum/may-vote.ts";
-import { startAt, startBefore } from "./planned-start.ts";
-import { countOpen } from "../quorum/quorum.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
-import { nextStageJob } from "./rings.ts";
+import { mayVote } from "../quorum/may-vote.ts";
+import { countOpen } from "../quorum/quorum.ts";
 import { freshEnough } from "../quorum/step-up.ts";
 import { approversOf, countingVotes, isDenied, quorumOf, stillNeeded } from "../quorum/who-counts.ts";
+import { audit, relaxedIn } from "./audit-drafts.ts";
+import type { Effect, LifeContext, LifeEvent, Stepped, VoteCast } from "./events.ts";
+import { executeJob, expireJob } from "./jobs.ts";
+import { startAt, startBefore } from "./planned-start.ts";
+import { nextStageJob } from "./rings.ts";
+import { againWords, detailsOf } from "./words.ts";
 
 type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
 

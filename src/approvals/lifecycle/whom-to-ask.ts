@@ -2,8 +2,7 @@
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
-import type { Ringing } from "./events.ts";
-import type { Ring } from "./rings.ts";
+import type { Ring, Ringing } from "./events.ts";
 
 /** Who is on shift of a group's schedule, as user ids; null when it could not be known. A group without one is absent. */
 export type ShiftsByGroup = ReadonlyMap<GroupName, ReadonlySet<string> | null>;

@@ -1,7 +1,7 @@
 // Sentences that several steps of a request's life share: where to see it, how to ask again, why nothing starts.
 import { type HaltSetting, haltWords } from "../../core/records/halt.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 
 export function detailsOf({ id }: Pick<Request, "id">): string {
   return `See how it stands: \`/ops request ${id}\``;

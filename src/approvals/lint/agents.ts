@@ -2,9 +2,10 @@
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { asGroupName, type GroupName } from "../../core/ids.ts";
-import type { Match, Policy, Rule } from "../../core/policy/policy.ts";
-import { needProblems } from "./need.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Policy, Rule } from "../../core/policy/policy.ts";
 import { fits } from "../policy/glob.ts";
+import { needProblems } from "./need.ts";
 
 type Path = PolicyProblem["path"];
 

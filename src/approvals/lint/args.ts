@@ -1,10 +1,10 @@
 // Arguments that a rule names: does a verb have them, and can their values ever be typed?
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
-import type { Match } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
 import { argumentDomains } from "../cel/types.ts";
 import { fits, fitsAny } from "../policy/glob.ts";
-import { domainWords, knownWords } from "./known-words.ts";
 import { spelled } from "../policy/spelled.ts";
+import { domainWords, knownWords } from "./known-words.ts";
 
 type Path = readonly (string | number)[];
 

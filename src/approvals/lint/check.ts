@@ -1,7 +1,8 @@
 // Is a policy one that can be lived under? Checked at load, every problem at once.
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
-import type { Freeze, Match, Rule } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Freeze, Rule } from "../../core/policy/policy.ts";
 import { agentProblems } from "./agents.ts";
 import { breakGlassProblems } from "./break-glass.ts";
 import { ciProblems } from "./ci.ts";

@@ -1,6 +1,6 @@
 // A denial that looks at people by an expression says nothing of what others give to them.
 import type { PolicyProblem } from "../../core/config/config.ts";
-import type { Match } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
 import { readExpression } from "../cel/expression.ts";
 import { fitsAny } from "../policy/glob.ts";
 

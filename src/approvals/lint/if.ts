@@ -1,9 +1,10 @@
 // Can an `if` be read, does it name what exists, and can it ever be true?
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
-import type { Match } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
 import { alwaysGives } from "../cel/constant.ts";
 import { readExpression } from "../cel/expression.ts";
-import { type AskedWord, typeCheck } from "../cel/type-check.ts";
+import { typeCheck } from "../cel/type-check.ts";
+import type { AskedWord } from "../cel/type-context.ts";
 import { kindProblems } from "./kinds.ts";
 import { domainWords, knownWords } from "./known-words.ts";
 

@@ -1,8 +1,8 @@
 // Rules about incidents: they are for changes, and none lets the requester act alone.
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
-import { severities } from "../../core/records/incident.ts";
 import type { Rule } from "../../core/policy/policy.ts";
+import { severities } from "../../core/records/incident.ts";
 import { fits } from "../policy/glob.ts";
 import { relaxes } from "../policy/match-incident.ts";
 

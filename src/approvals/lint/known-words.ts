@@ -1,9 +1,9 @@
 // Which words there are of each sort that rules, expressions and cases name.
 
-import { credentials } from "../../core/records/access.ts";
 import type { PolicyFacts } from "../../core/config/config.ts";
 import { assurances } from "../../core/person.ts";
 import { riskKinds } from "../../core/policy/risk.ts";
+import { credentials } from "../../core/records/access.ts";
 import { weekdays } from "../../core/time/weekdays.ts";
 import type { Domain } from "../cel/types.ts";
 

@@ -2,14 +2,14 @@
 import { accountPrefix } from "../../core/account.ts";
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { subjectIn } from "../../core/person.ts";
-import type { Match, PersonMatch } from "../../core/policy/policy.ts";
+import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { Domain } from "../cel/types.ts";
+import { fits } from "../policy/glob.ts";
 import { argNameProblems, argValueProblems } from "./args.ts";
 import { ifProblems } from "./if.ts";
 import { kindProblems } from "./kinds.ts";
-import { timeProblems } from "./time.ts";
-import { fits } from "../policy/glob.ts";
 import { domainWords, knownWords } from "./known-words.ts";
+import { timeProblems } from "./time.ts";
 
 type Path = readonly (string | number)[];
 

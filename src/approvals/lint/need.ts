@@ -1,8 +1,8 @@
 // Can the approvals that a rule asks for ever be given?
 import type { PolicyProblem } from "../../core/config/config.ts";
-import { groupsAbove, groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { asHumanId } from "../../core/ids.ts";
+import { groupsAbove, groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig, Need, Requirement } from "../../core/policy/policy.ts";
 import { isZone } from "../../core/time/zone.ts";
 import { couldEverMeet, countAlternatives, groupsOf, type Voter } from "../quorum/quorum.ts";

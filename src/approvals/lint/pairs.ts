@@ -1,7 +1,8 @@
 // Rules whose approvals surprise together: each needs people of its own, although the same people could give both.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
-import type { Match, Need, Rule } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Need, Rule } from "../../core/policy/policy.ts";
 import { covers } from "../policy/glob.ts";
 
 /** A warning for each pair that may match one change, whose groups overlap and are not the same. */

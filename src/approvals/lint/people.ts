@@ -3,11 +3,12 @@
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
-import type { GroupConfig, Match, Requirement, Rule } from "../../core/policy/policy.ts";
-import { isTopTier } from "../quorum/assured.ts";
-import { type Asked, reachProblems } from "./need.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { GroupConfig, Requirement, Rule } from "../../core/policy/policy.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
+import { isTopTier } from "../quorum/assured.ts";
 import { groupsOf } from "../quorum/quorum.ts";
+import { type Asked, reachProblems } from "./need.ts";
 
 type Path = readonly (string | number)[];
 

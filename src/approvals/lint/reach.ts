@@ -1,6 +1,7 @@
 // Rules that can never count, where that can be proven.
 import type { PolicyProblem } from "../../core/config/config.ts";
-import type { Match, Rule } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Rule } from "../../core/policy/policy.ts";
 import { covers } from "../policy/glob.ts";
 
 /**

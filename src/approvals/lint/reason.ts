@@ -1,6 +1,7 @@
 // Can a reason's pattern be read, and does its example fit it?
 import type { PolicyProblem } from "../../core/config/config.ts";
-import type { ReasonRule, TicketRule } from "../../core/policy/policy.ts";
+import type { ReasonRule } from "../../core/policy/match.ts";
+import type { TicketRule } from "../../core/policy/policy.ts";
 import { compilePattern } from "../policy/reason.ts";
 import { ticketLink } from "../policy/ticket.ts";
 

@@ -1,6 +1,7 @@
 // Do the hours, calendars and zones of a policy exist, and do they ever come?
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
-import type { Calendar, Freeze, Match, WeeklyWindow } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
 import { isZone } from "../../core/time/zone.ts";
 import { isWithin } from "../freezes/freeze.ts";
 import { beginnings } from "../freezes/local-time.ts";

@@ -1,14 +1,15 @@
 // May this person run this request without its missing approvals? The policy's own permission for it.
 
 import { placeOf } from "../../changes/object-places.ts";
-import type { BreakGlass } from "../../core/records/break-glass.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { assurances, type Person } from "../../core/person.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Place, Question } from "../../core/policy/policy.ts";
+import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { objectChanges, type Plan, procedureIn, settingChanges } from "../../core/records/plan.ts";
-import type { Match, Place, Question } from "../../core/policy/policy.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
 

@@ -1,5 +1,4 @@
 // One condition's answer: yes, no, or what stands between, which each stance reads its own way.
-import type { Stance } from "./match.ts";
 
 /** `open`: it cannot be known. `unlinked`: only the asker's assurance is too low. */
 export type Holds = "yes" | "no" | "open" | "unlinked";
@@ -33,3 +32,10 @@ export function yesOrNo(holds: boolean): Holds {
 export function asks(what: string, given: string, wanted: readonly string[], holds: Holds): Condition {
   return { says: `${what}: ${given}; the rule asks for ${wanted.join(" or ")}`, holds };
 }
+
+/**
+ * How a rule reads what cannot be known: what a place leaves open, an expression that fails, who has not signed in. What
+ * restricts or denies takes it to match; what permits does not. What denies (rules with `deny`, freezes) also holds for what is
+ * given to the people whom it names.
+ */
+export type Stance = "permits" | "restricts" | "denies";

@@ -1,7 +1,7 @@
 // The decision for an agent: never laxer than its person's, and no change without an approval.
 
-import { agentsRule } from "../../core/records/agent.ts";
 import type { Because, Decision, Policy, Question } from "../../core/policy/policy.ts";
+import { agentsRule } from "../../core/records/agent.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { withoutAgent } from "./match-agent.ts";
 import { stepsAsked, withStep } from "./steps.ts";

@@ -1,12 +1,13 @@
 // May somebody use break-glass, for all that is said of the request? What `breakglass` itself, `can-i`, `why` and cases are told.
 
+import type { Match } from "../../core/policy/match.ts";
+import type { Because, Decision, Question } from "../../core/policy/policy.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { scopeWords } from "../../core/records/freezes.ts";
-import { readDuration } from "../../core/verbs/params.ts";
-import type { Because, Decision, Match, Question } from "../../core/policy/policy.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { statementVerb } from "../../core/records/statement.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { readDuration } from "../../core/verbs/params.ts";
 import { mayUse, neverADrill, neverAStatement, neverThePolicy, notSetUp, reaches, tooLong } from "./break-glass.ts";
 
 const name = "breakglass";

@@ -1,6 +1,7 @@
 // The questions that follow from a question: what a plan does under other verbs' names, and what a read shows. They only restrict.
 import { singularOf } from "../../core/kube/kube.ts";
-import type { Implied, Match, Place, Policy, Question } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Implied, Place, Policy, Question } from "../../core/policy/policy.ts";
 import { traitsOf, type VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
 import { fitsAny } from "./glob.ts";

@@ -1,6 +1,7 @@
 // Says with a decision which incident relaxed or permitted it, or why none did.
-import type { Powers } from "../../core/records/incident-powers.ts";
+
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
+import type { Powers } from "../../core/records/incident-powers.ts";
 import { concerns, partsOf } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { powersUnder, relaxes } from "./match-incident.ts";

@@ -1,5 +1,7 @@
 // A rule's condition on whether an agent asks, and which.
-import type { Match, Question } from "../../core/policy/policy.ts";
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Question } from "../../core/policy/policy.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { fitsAny } from "./glob.ts";
 

@@ -1,7 +1,8 @@
 // A rule's condition on a CI result. An unknown result restricts, and permits nothing.
 
+import type { Match } from "../../core/policy/match.ts";
+import type { Policy, Question } from "../../core/policy/policy.ts";
 import { type CiCondition, ciKey } from "../../core/records/ci.ts";
-import type { Match, Policy, Question } from "../../core/policy/policy.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { partsOf } from "./implied.ts";
 import { matchQuestion } from "./match.ts";

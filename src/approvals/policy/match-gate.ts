@@ -1,6 +1,7 @@
 // A rule's condition on the gate of a dataset. An unknown gate restricts, and permits nothing.
 
-import type { Match, Policy, Question, Rule } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import type { GateCondition } from "../../core/records/quality.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { partsOf } from "./implied.ts";

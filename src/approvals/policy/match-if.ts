@@ -1,5 +1,7 @@
 // A rule's `if`: a CEL expression at each place, within a bound of work. What fails is neither yes nor no.
-import type { Asker, Match, Question } from "../../core/policy/policy.ts";
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Asker, Question } from "../../core/policy/policy.ts";
 import { nowValue, placeValue, valuesOf, whoValue } from "../cel/environment.ts";
 import { type Expression, type Outcome, readExpression, type Values } from "../cel/expression.ts";
 import { groupsAskedIn, looksAtSubject, type PersonName, schedulesAskedIn } from "../cel/groups.ts";

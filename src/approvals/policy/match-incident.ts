@@ -1,10 +1,11 @@
 // A rule's condition on incidents. Anybody can declare one, so any incident restricts, and only a confirmed one permits.
+
+import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { isOngoing, serviceText, severities } from "../../core/records/incident.ts";
 import type { ChannelIncident, OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
-import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { isKnownEnough, sureGroups } from "../quorum/assured.ts";
-import type { Condition } from "./condition.ts";
 import { canFill } from "../quorum/quorum.ts";
+import type { Condition } from "./condition.ts";
 import { covers } from "./steps.ts";
 
 export const asksAboutIncidents = ({ rules }: Policy): boolean =>

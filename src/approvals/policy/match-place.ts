@@ -1,6 +1,7 @@
 // A rule's conditions on one place. What a scope leaves open may hold anything.
 
-import type { Match, Place } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Place } from "../../core/policy/policy.ts";
 import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { approvalService } from "../../core/records/statement.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";

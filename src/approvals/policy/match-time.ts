@@ -1,8 +1,8 @@
 // A rule's conditions on the time: weekly hours and the days of calendars, each in its zone.
-import type { Match } from "../../core/policy/policy.ts";
-import { type Condition, type Holds, yesOrNo } from "./condition.ts";
+import type { Match } from "../../core/policy/match.ts";
 import { isOnCalendar, isWithin } from "../freezes/freeze.ts";
 import { hoursWords } from "../quorum/hours.ts";
+import { type Condition, type Holds, yesOrNo } from "./condition.ts";
 
 export function timeConditions(match: Match, now: number): readonly Condition[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;

@@ -1,7 +1,8 @@
 // A rule's conditions on who asks and what for.
 import type { GroupName } from "../../core/ids.ts";
 import { assurances, subjectIn } from "../../core/person.ts";
-import type { Asker, Match, PersonMatch, Question } from "../../core/policy/policy.ts";
+import type { Match, PersonMatch } from "../../core/policy/match.ts";
+import type { Asker, Question } from "../../core/policy/policy.ts";
 import { asks, type Condition, type Holds, surest, yesOrNo } from "./condition.ts";
 import { fitsAny } from "./glob.ts";
 import { spelled } from "./spelled.ts";

@@ -1,19 +1,13 @@
 // Does a rule match a question, and where? Each condition answers with its reason.
 
-import type { Because, Match, Place, Question } from "../../core/policy/policy.ts";
-import { type Condition, type Holds, holdsAs, together } from "./condition.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Because, Place, Question } from "../../core/policy/policy.ts";
+import { type Condition, type Holds, holdsAs, type Stance, together } from "./condition.ts";
 import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";
 import { timeConditions } from "./match-time.ts";
 import { peopleConditions, whatConditions, withSureGroups } from "./match-who.ts";
-
-/**
- * How a rule reads what cannot be known: what a place leaves open, an expression that fails, who has not signed in. What
- * restricts or denies takes it to match; what permits does not. What denies (rules with `deny`, freezes) also holds for what is
- * given to the people whom it names.
- */
-export type Stance = "permits" | "restricts" | "denies";
 
 export interface Matched {
   /** Indexes of the places where the rule matches; `[0]` for a question without places that matches. */

@@ -1,7 +1,8 @@
 // Could this person use a verb at all, somewhere? For help that lists only what one may do.
 
 import { assurances, type Person } from "../../core/person.ts";
-import type { Match, Policy, Question, Rule } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { fitsAny } from "./glob.ts";

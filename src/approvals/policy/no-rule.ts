@@ -1,7 +1,8 @@
 // What is said where no rule lets something, and where it is not known whether one would: a sign-in may be all that is missing.
 
 import { assurances } from "../../core/person.ts";
-import type { Asker, Decision, PersonMatch, Place, Question, Rule } from "../../core/policy/policy.ts";
+import type { PersonMatch } from "../../core/policy/match.ts";
+import type { Asker, Decision, Place, Question, Rule } from "../../core/policy/policy.ts";
 import { openingWords } from "../../core/policy/rule-verbs.ts";
 import { describePlace, type Matched } from "./match.ts";
 import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";

@@ -2,8 +2,8 @@
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { type Edge, edgesOf, edgesOfWindow } from "../freezes/edges.ts";
 import { localTime } from "../freezes/freeze.ts";
-import { clockWords } from "../quorum/hours.ts";
 import type { Span } from "../freezes/local-time.ts";
+import { clockWords } from "../quorum/hours.ts";
 import { decidePolicy } from "./policy.ts";
 
 /** How far ahead is looked: two weeks of hours, and every end of a holiday within them. */

@@ -1,11 +1,11 @@
 // The decision of a policy on a question, with the tree of its reasons.
 
+import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { isInWindow } from "../../core/records/freezes.ts";
-import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { statementVerb } from "../../core/records/statement.ts";
-import { decideForAgent } from "./for-agents.ts";
 import { isInForce } from "../freezes/freeze.ts";
+import { decideForAgent } from "./for-agents.ts";
 import { withGlass } from "./glass-decision.ts";
 import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";

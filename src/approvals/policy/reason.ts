@@ -1,6 +1,6 @@
 // Is a reason given, and in the form that the policy asks for?
 import { RE2JS } from "re2js";
-import type { ReasonRule } from "../../core/policy/policy.ts";
+import type { ReasonRule } from "../../core/policy/match.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 /** Longer reasons are refused: Slack's input blocks hold 3,000 characters. */

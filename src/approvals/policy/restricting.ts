@@ -1,6 +1,7 @@
 // Groups that take something from their members: not to know who is in them must not set anybody free.
 import type { GroupName } from "../../core/ids.ts";
-import type { Match, Policy } from "../../core/policy/policy.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Policy } from "../../core/policy/policy.ts";
 import { groupsAskedIn, people } from "../cel/groups.ts";
 
 /**

@@ -1,6 +1,7 @@
 // A procedure needs what it needs itself, and what each of its steps would need if it were typed.
-import { agentsRule } from "../../core/records/agent.ts";
+
 import type { Because, Decision, Question, Requirement, StepQuestion } from "../../core/policy/policy.ts";
+import { agentsRule } from "../../core/records/agent.ts";
 import type { Under } from "../../core/records/request.ts";
 import { withCasting } from "../quorum/casting.ts";
 import { meetsToo } from "../quorum/each-need.ts";

@@ -1,9 +1,11 @@
 // Several requirements as one that satisfies each of them.
-import type { Casting, Defaulted, Need, ReasonRule, Requirement } from "../../core/policy/policy.ts";
-import { askingOf } from "./asking.ts";
+
+import type { ReasonRule } from "../../core/policy/match.ts";
+import type { Casting, Defaulted, Need, Requirement } from "../../core/policy/policy.ts";
 import { bothNeeds } from "../quorum/both-needs.ts";
 import { castingOf, isCastAlike, mapVotes, votesIn, withCasting } from "../quorum/casting.ts";
 import { eachNeed } from "../quorum/each-need.ts";
+import { askingOf } from "./asking.ts";
 import { freshOf, isCastToo, sharedOf, stricterCasting, union } from "./stricter-casting.ts";
 
 /**

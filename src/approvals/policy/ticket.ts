@@ -1,7 +1,7 @@
 // Tickets: whether a reason names those that the policy asks for, and where they are found.
 import type { Requirement } from "../../core/policy/policy.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Ticket } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { findPattern } from "./reason.ts";
 
 /** null when every ticket is named. A pattern that cannot be read refuses. */

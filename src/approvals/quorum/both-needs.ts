@@ -1,7 +1,7 @@
 // Two needs as one: what meets it meets each of them.
 import type { Casting, Need } from "../../core/policy/policy.ts";
-import { castingKey, isCastAlike } from "./casting.ts";
 import { stricterCasting } from "../policy/stricter-casting.ts";
+import { castingKey, isCastAlike } from "./casting.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 

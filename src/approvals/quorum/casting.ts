@@ -1,6 +1,7 @@
 // How votes must be cast where rules ask differently: a fresh sign-in is asked of those whose vote its rule needs, and of no others.
-import { canonicalJson } from "../../core/json/digest.ts";
+
 import { asGroupName, type GroupName } from "../../core/ids.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Casting, Need, Requirement } from "../../core/policy/policy.ts";
 

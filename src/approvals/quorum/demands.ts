@@ -1,6 +1,8 @@
 // What approvals must be besides how many of whom, in words that can be compared: for the record, and for replay.
+
+import type { ReasonRule } from "../../core/policy/match.ts";
+import type { Requirement, StepUp } from "../../core/policy/policy.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import type { ReasonRule, Requirement, StepUp } from "../../core/policy/policy.ts";
 import { hoursWords } from "./hours.ts";
 
 /** Each by itself: a demand that is not among another requirement's is one that it does not make. */

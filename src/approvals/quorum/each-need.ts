@@ -1,7 +1,7 @@
 // Needs that one person may meet together: each is counted by itself.
 import type { Need } from "../../core/policy/policy.ts";
-import { keyOf } from "./both-needs.ts";
 import { isCastToo } from "../policy/stricter-casting.ts";
+import { keyOf } from "./both-needs.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 

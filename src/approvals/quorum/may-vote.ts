@@ -1,11 +1,11 @@
 // Whether somebody may cast a vote now, and if not, what they would have to do for it.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { LifeContext, Standing } from "../lifecycle/events.ts";
 import { isKnownEnough, leastAssurance } from "./assured.ts";
 import { type Way, waysToCast } from "./casting.ts";
-import type { LifeContext, Standing } from "../lifecycle/events.ts";
 import { hoursWords, isOpenAt, openingWords } from "./hours.ts";
 import { missingWords } from "./needed.ts";
 import { whyOwn } from "./own.ts";

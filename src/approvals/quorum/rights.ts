@@ -1,11 +1,12 @@
 // By what somebody's vote on a request counts: the groups that they are in themselves, and those that others lent them.
-import type { Loan } from "../../core/records/delegation.ts";
+
 import type { GroupName, HumanId } from "../../core/ids.ts";
+import type { Loan } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
+import type { Standing } from "../lifecycle/events.ts";
 import { type Demands, isKnownEnough, sureGroups } from "./assured.ts";
 import { type Way, waysToCast } from "./casting.ts";
-import type { Standing } from "../lifecycle/events.ts";
 import { isOwn } from "./own.ts";
 import type { Voter } from "./quorum.ts";
 

@@ -1,15 +1,15 @@
 // The fresh sign-in of an approval is asked of those whose vote is needed by a rule that asks for one.
 import type { HumanId } from "../../core/ids.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request, StepUpProof, Vote } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Standing } from "../lifecycle/events.ts";
+import { stricterCasting } from "../policy/stricter-casting.ts";
 import { shows, wasKnownEnough } from "./assured.ts";
 import { type Way, waysToCast } from "./casting.ts";
-import type { Standing } from "../lifecycle/events.ts";
 import { agoWords } from "./may-vote.ts";
 import { canFill, canHelp, openPart } from "./quorum.ts";
 import { oneId, placesOn, rightsOn } from "./rights.ts";
-import { stricterCasting } from "../policy/stricter-casting.ts";
 import { approversOf } from "./who-counts.ts";
 
 type Standings = ReadonlyMap<HumanId, Standing>;

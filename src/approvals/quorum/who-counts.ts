@@ -2,9 +2,9 @@
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import { type Request, standingVotes, type Vote } from "../../core/records/request.ts";
+import type { Standing } from "../lifecycle/events.ts";
 import { isKnownEnough, wasKnownEnough } from "./assured.ts";
 import { waysToCast } from "./casting.ts";
-import type { Standing } from "../lifecycle/events.ts";
 import { isOpenAt } from "./hours.ts";
 import { neededWords } from "./needed.ts";
 import { isOwn } from "./own.ts";

@@ -1,7 +1,8 @@
 // What is dangerous about rights that somebody gains for a time: judged by the rules as the cluster has them.
-import type { PlannedAccess } from "../../core/records/access.ts";
+
 import { ruleJson, streamsIn } from "../../core/kube/rights.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PlannedAccess } from "../../core/records/access.ts";
 import { escalations } from "./rbac.ts";
 
 /** Empty for a plan that gives nobody anything. */

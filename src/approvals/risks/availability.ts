@@ -1,8 +1,8 @@
 // What stops running, restarts, or is gone afterwards.
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import { isEviction } from "../../core/kube/kube.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changes, fact, isKind, nameOf, type RiskFamily } from "./fact.ts";
 
 export const availabilityRisks: RiskFamily = (change) =>

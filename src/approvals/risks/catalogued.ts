@@ -1,7 +1,7 @@
 // What a custom resource does by its kind, as the catalogue has it; a kind that is not in it is named.
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Effect } from "./catalogue/controller.ts";
 import { effectsOf, isCustom } from "./catalogue/index.ts";
 import { fact, nameOf, type RiskFamily, sameJson } from "./fact.ts";

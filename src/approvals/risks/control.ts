@@ -1,7 +1,7 @@
 // What guards the cluster itself: admission, API extensions, certificates, namespaces' security, volumes on nodes.
 import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { fact, isKind, nameOf, type RiskFamily, sameJson } from "./fact.ts";
 
 export const controlRisks: RiskFamily = (change) => {

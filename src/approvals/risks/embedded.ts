@@ -1,6 +1,6 @@
 // Whole objects within a custom resource, which its controller creates: works for other clusters, templates, compositions.
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isCustom } from "./catalogue/index.ts";
 import { sameJson } from "./fact.ts";
 

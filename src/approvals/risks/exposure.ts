@@ -1,7 +1,7 @@
 // What becomes reachable, from where.
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changes, fact, isKind, nameOf, type RiskFamily, texts } from "./fact.ts";
 import { hostsOf } from "./hosts.ts";
 

@@ -2,8 +2,8 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 
 /** One family of facts: looks at the object before and after the dry run, never at the manifest that was typed. */
 export type RiskFamily = (change: PreviewedChange) => readonly RiskFact[];

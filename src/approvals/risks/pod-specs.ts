@@ -1,6 +1,6 @@
 // Pod specs inside an object: of pods, of everything with a template, and of kinds that nobody here has heard of.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { sameJson } from "./fact.ts";
 
 export interface PodSpec {

@@ -1,7 +1,7 @@
 // What a changed pod template may do to its node and to the cluster.
 
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { fact, nameOf, type RiskFamily } from "./fact.ts";
 import { sinceBefore } from "./known.ts";
 import { accountReasons, nodeSpaces, taggedImages } from "./pod-reasons.ts";

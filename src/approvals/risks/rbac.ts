@@ -1,6 +1,6 @@
 // Rights that change hands, and those that let their holder take more: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changes, fact, isKind, nameOf, type RiskFamily, texts } from "./fact.ts";
 
 const group = "rbac.authorization.k8s.io";

@@ -1,9 +1,10 @@
 // The risk facts of planned changes, as the final objects show them after the dry run.
 import { changeView } from "../../changes/view.ts";
-import type { PlannedAccess } from "../../core/records/access.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { objectChanges, type PlannedChange, type PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PlannedAccess } from "../../core/records/access.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { accessRisks } from "./access.ts";
 import { availabilityRisks } from "./availability.ts";
 import { cataloguedRisks } from "./catalogued.ts";

@@ -1,7 +1,7 @@
 // The pods that a Spark application makes, put together from its fields, its pod templates and sparkConf.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { fact, nameOf, sameJson } from "./fact.ts";
 import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";

@@ -1,8 +1,8 @@
 // Does a policy say what a case expects?
 import type { Decision, Policy, Question, Requirement } from "../../core/policy/policy.ts";
 import type { Expectation } from "../../core/policy/policy-case.ts";
-import { needWords } from "../quorum/needed.ts";
 import { decidePolicy } from "../policy/policy.ts";
+import { needWords } from "../quorum/needed.ts";
 
 export interface CaseResult {
   readonly decision: Decision;

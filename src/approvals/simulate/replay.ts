@@ -1,15 +1,15 @@
 // What another policy would have decided on the requests of the record.
 
-import type { AuditRecord } from "../../core/records/audit.ts";
-import { groupsAbove } from "../../core/policy/groups.ts";
 import type { GroupName } from "../../core/ids.ts";
-import { noIncidents } from "../../core/records/incident-powers.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
+import { groupsAbove } from "../../core/policy/groups.ts";
 import type { Asker, Decision, Policy, Question } from "../../core/policy/policy.ts";
-import { demandsOf } from "../quorum/demands.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import { noIncidents } from "../../core/records/incident-powers.ts";
 import { headline } from "../policy/explain.ts";
-import { needWords } from "../quorum/needed.ts";
 import { decidePolicy } from "../policy/policy.ts";
+import { demandsOf } from "../quorum/demands.ts";
+import { needWords } from "../quorum/needed.ts";
 import { questionFrom } from "./recorded-question.ts";
 
 export interface Replayed {

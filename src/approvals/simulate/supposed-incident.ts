@@ -1,10 +1,10 @@
 // An incident as a case or a flag describes it, as the bot would know it.
 
+import type { Question } from "../../core/policy/policy.ts";
+import type { SupposedIncident } from "../../core/policy/policy-case.ts";
 import type { Severity } from "../../core/records/incident.ts";
 import type { IncidentFacts, SetBy } from "../../core/records/incident-powers.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
-import type { Question } from "../../core/policy/policy.ts";
-import type { SupposedIncident } from "../../core/policy/policy-case.ts";
 import type { KnownPeople } from "./supposed-person.ts";
 import { supposedAsker } from "./supposed-person.ts";
 

@@ -1,7 +1,8 @@
 // Somebody as a case or a flag describes them, as the bot would know them.
-import { groupsAbove } from "../../core/policy/groups.ts";
+
 import { asGroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
+import { groupsAbove } from "../../core/policy/groups.ts";
 import type { Asker, GroupConfig } from "../../core/policy/policy.ts";
 import type { SupposedPerson } from "../../core/policy/policy-case.ts";
 

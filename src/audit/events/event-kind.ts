@@ -1,8 +1,9 @@
 // What an event's documentation consists of, and the pieces that the examples are made of.
-import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
-import { type Digest, digestOfText } from "../../core/json/digest.ts";
+
 import { asHumanId, type RequestId } from "../../core/ids.ts";
+import { type Digest, digestOfText } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
+import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit.ts";
 
 /** JSON Schema 2020-12 of one member of `details`. */
 export type DetailSchema = JsonObject;

@@ -1,6 +1,7 @@
 // The page of audit events in the docs, generated from the schemas and examples.
-import { type AuditCode, type AuditEvent, auditCodes } from "../../core/records/audit.ts";
+
 import { plainText } from "../../core/messages/plain-text.ts";
+import { type AuditCode, type AuditEvent, auditCodes } from "../../core/records/audit.ts";
 import { emptyChain, sealRecord } from "../chain.ts";
 import { Names } from "../told/say.ts";
 import { clauseOf, sentence } from "../told/sentence.ts";

@@ -1,7 +1,8 @@
 // The JSON Schema (2020-12) of an audit record, per event code.
-import { type AuditCode, auditCodes } from "../../core/records/audit.ts";
+
 import type { JsonObject } from "../../core/json/json.ts";
 import { assurances } from "../../core/person.ts";
+import { type AuditCode, auditCodes } from "../../core/records/audit.ts";
 import { eventKinds } from "./index.ts";
 
 const digest = { type: "string", pattern: "^sha256:[0-9a-f]{64}$" };

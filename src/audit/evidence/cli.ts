@@ -2,7 +2,7 @@
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
-import type { CliResult } from "../cli.ts";
+import type { CliResult } from "../cli-inputs.ts";
 import { type AuditCliDefaults, type Flags, type Inputs, NotUsable } from "../cli-inputs.ts";
 import type { Signer, Verifier } from "../note.ts";
 import { checkBundle } from "./check.ts";

@@ -1,7 +1,7 @@
 // What a bundle holds: an excerpt of the log, the tables that follow from it, and a signed list of its files.
 import { hash } from "node:crypto";
-import type { AuditRecord } from "../../core/records/audit.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { prunedSeq } from "../entry.ts";
 import { type Span, spansOf, spanText } from "../pruning/spans.ts";
 import { csvOf } from "./csv.ts";

@@ -1,6 +1,7 @@
 // Makes the bundle of a period from a log that was verified first.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import { textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { prunedLeaf, prunedSeq } from "../entry.ts";
 import { type Signer, signNote } from "../note.ts";
 import { leafHash } from "../tree.ts";

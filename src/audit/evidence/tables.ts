@@ -1,7 +1,8 @@
 // The tables of a bundle, from its records alone. The verifier computes them again, so any change here needs a new format.
+
+import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { agentWords } from "../../core/records/agent.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
-import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 
 type Rows = readonly (readonly string[])[];
 

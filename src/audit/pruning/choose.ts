@@ -1,8 +1,8 @@
 // Which of the old records may lose their words: pure, and no for whatever is not certain.
 
-import type { AuditRecord } from "../../core/records/audit.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { settingChanges } from "../../core/records/plan.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 

@@ -1,6 +1,7 @@
 // Holds missing words against recorded prunings, while a log is read: what none of them covers was taken away by somebody.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import { textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Verifier } from "../note.ts";
 import { Frontier } from "../tree-verify.ts";
 import { isSignedBy, type Pruning, readPruning, rootText } from "./record.ts";

@@ -1,9 +1,10 @@
 // Carries retention out: chooses, archives, records, waits for the checkpoint over the record, and only then takes words away.
-import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
+
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
+import type { AuditEvent, AuditRecord } from "../../core/records/audit.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { Altered } from "../block-tree.ts";
 import type { Checkpointer } from "../checkpointer.ts";

@@ -1,7 +1,8 @@
 // What a recorded pruning says, and its own signature: nobody without the log's key can make a removal lawful.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { openNote, type Signer, signNote, type Verifier } from "../note.ts";
 import { Frontier } from "../tree-verify.ts";
 import { countOf, numbersIn, parseSpans, type Span, spanText } from "./spans.ts";

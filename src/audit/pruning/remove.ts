@@ -1,9 +1,10 @@
 // The words of a recorded pruning, taken away: in small batches, and as often as it takes.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import type { RequestId } from "../../core/ids.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { PrunedRequest } from "../../core/ports/pruning.ts";
 import type { Store, StoredLine } from "../../core/ports/store.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { BlockTree } from "../block-tree.ts";
 import { prunedLine, prunedSeq } from "../entry.ts";

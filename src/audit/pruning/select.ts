@@ -1,8 +1,9 @@
 // What prunings would take: read from the store, page by page, and held against the checked tree before anything is said of it.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import type { RequestId } from "../../core/ids.ts";
 import type { Leftovers, OldRequest } from "../../core/ports/pruning.ts";
 import type { Store, StoredLine } from "../../core/ports/store.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import { Altered, type BlockTree } from "../block-tree.ts";
 import { prunedSeq } from "../entry.ts";

@@ -1,7 +1,8 @@
 // The names that records are about: what people may search them by.
+
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { fits } from "../../core/text/glob.ts";
-import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { stateBy } from "./deed.ts";
 
 /** As kubectl shortens them. */

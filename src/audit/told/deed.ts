@@ -1,8 +1,9 @@
 // What people did, one sentence each: a request with its votes and its end, or a record that stands alone.
-import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
+
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
+import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import type { RequestState } from "../../core/records/request.ts";
 import { endWords, stateOf } from "./of-executions.ts";
 import { listed, lowerFirst, type Names, quoted, saidIn, say } from "./say.ts";

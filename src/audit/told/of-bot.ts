@@ -1,6 +1,7 @@
 // Sentences about the bot itself: its start and end, its policy, settings, posts and log.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { listed, type Names, quoted, saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";
 

@@ -1,9 +1,9 @@
 // Sentences about what the bot did: executions, their writes, break-glass and its reviews.
 
-import type { AuditRecord } from "../../core/records/audit.ts";
 import { textAt } from "../../core/json/json.ts";
 import { code, type Text } from "../../core/messages/message.ts";
 import { notReadBack } from "../../core/ports/effects.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { RequestState } from "../../core/records/request.ts";
 import { quoted, saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";

@@ -1,7 +1,8 @@
 // Sentences about access for a time, delegations and signing in.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { moment, type Names, quoted, saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";
 

@@ -1,11 +1,11 @@
 // Sentences about records: people by name, times as times, and other people's words as they are.
 
 import { accountPrefix } from "../../core/account.ts";
-import { agentWords } from "../../core/records/agent.ts";
-import type { AuditRecord } from "../../core/records/audit.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { bold, person, type Span, type Text, time } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
+import { agentWords } from "../../core/records/agent.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 
 /** A sentence with spans and other texts in it. */
 export function say(strings: TemplateStringsArray, ...values: readonly (Span | Text)[]): Text {

@@ -1,10 +1,11 @@
 // Looking things up in the record: by request, by event code, and by the names that deeds are about.
-import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "../../core/records/audit.ts";
+
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
-import { nearest } from "../../core/text/nearest.ts";
 import type { AuditAnswer, AuditQuestion, AuditRow } from "../../core/ports/requests.ts";
+import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "../../core/records/audit.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import { isAbout, namesIn, resultWords } from "./about.ts";
 import { type Deed, deedClause, isDeed } from "./deed.ts";
 import { lowerFirst, Names, say } from "./say.ts";

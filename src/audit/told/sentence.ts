@@ -1,7 +1,7 @@
 // One plain sentence for each record.
 
-import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import type { Span, Text } from "../../core/messages/message.ts";
+import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import { visible } from "../../core/text/visible.ts";
 import { botTellings } from "./of-bot.ts";
 import { campaignTellings } from "./of-campaigns.ts";

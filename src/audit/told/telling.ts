@@ -1,6 +1,7 @@
 // How one kind of record is told: as it went, and as it did not.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import type { Text } from "../../core/messages/message.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Names } from "./say.ts";
 
 /** A sentence without its full stop, beginning with a small letter where that is no name. */

@@ -1,16 +1,17 @@
 // What the plans of all verbs on Rollouts share: their rights, their goal, and the reasons not to go on.
 
-import type { AccessRule, Asking } from "../../core/verbs/action.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
 import { exactName, typedName } from "../../core/kube/kube.ts";
 import { type Goal, type Invocation, objectChanges } from "../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { AccessRule } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { rolloutRevision, rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
 import { argoRollout, type RolloutExpected } from "../../kubernetes/judges/argo-rollout.ts";
-import { meaningFor } from "../../kubernetes/normalise.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { Rollout } from "../../kubernetes/live/rollouts.ts";
+import { meaningFor } from "../../kubernetes/normalise.ts";
 
 export const patchRollouts: AccessRule = { group: "argoproj.io", resource: "rollouts", verbs: ["patch"] };
 

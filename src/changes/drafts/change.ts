@@ -1,9 +1,10 @@
 // The exact calls of changes to one object.
 import type { JsonObject } from "../../core/json/json.ts";
 import { fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
-import type { Draft, ObjectChange } from "../../core/records/plan.ts";
-import { meaningFor, meaningOf } from "../../kubernetes/normalise.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import type { Draft } from "../../core/records/plan.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
+import { meaningFor, meaningOf } from "../../kubernetes/normalise.ts";
 
 export const strategicMerge = "application/strategic-merge-patch+json";
 export const mergePatch = "application/merge-patch+json";

@@ -1,10 +1,11 @@
 // A CronJob's job, as kubectl create job --from makes it (kubectl pkg/cmd/create/create_job.go).
-import type { Asking } from "../../core/verbs/action.ts";
+
 import { listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
-import { draft, spoken } from "./change.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { draft, spoken } from "./change.ts";
 
 export function jobDraft(cronJob: Origin, asking: Asking): Draft {
   const { ref, object } = cronJob;

@@ -1,9 +1,10 @@
 // A role of the catalogue, and what the cluster's own role of that name holds now.
-import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
-import { nearest } from "../../core/text/nearest.ts";
-import type { Cluster } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+
 import { type RightsRule, rulesOf, sameRules, streamsIn } from "../../core/kube/rights.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 
 export function roleNamed(catalogue: AccessConfig, name: string): RoleConfig | Refusal {
   const found = catalogue.roles.find((role) => role.name === name);

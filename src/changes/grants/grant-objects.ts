@@ -1,4 +1,10 @@
 // The exact objects of a grant: what is bound to whom, and how it is known when it ends.
+
+import type { RequestId } from "../../core/ids.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import type { ClusterNames } from "../../core/kube/access.ts";
+import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import {
   type Credential,
   expiresAfterAnnotation,
@@ -7,11 +13,7 @@ import {
   grantReasonAnnotation,
   type RoleConfig,
 } from "../../core/records/access.ts";
-import type { RequestId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/json/json.ts";
-import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
-import type { ObjectChange } from "../../core/records/plan.ts";
-import type { Cluster, ClusterNames } from "../../core/ports/clusters.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 const rbac = "rbac.authorization.k8s.io";

@@ -1,9 +1,9 @@
 // How long a grant may be, and when it may begin.
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
 import { leastGrantMs, leastTokenMs } from "../../core/records/access.ts";
+import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 
 interface Length {
   readonly credential: Credential;

@@ -1,7 +1,8 @@
 // A grant as people see it: who, what, where, until when, and what they can do about it.
+
+import { code, type Message, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { code, type Message, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import { durationText } from "../../core/verbs/params.ts";
 
 export function grantParts(grant: Grant): readonly Piece[] {

@@ -1,8 +1,9 @@
 // Many objects of one plan, grouped by what is done to which kind: the attached diff has each of them.
-import { signOf } from "../words.ts";
+
 import { isEviction, kindTitle } from "../../core/kube/kube.ts";
 import type { Part } from "../../core/messages/message.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { signOf } from "../words.ts";
 
 /** So many objects are still told one by one. */
 export const toldOneByOne = 20;

@@ -1,10 +1,5 @@
 // A request as people see it: what, where, why, the risk facts first, the changes, and what is still needed.
 
-import { changeView, type Told } from "../view.ts";
-import { moreInDiff } from "../words.ts";
-import type { Credential } from "../../core/records/access.ts";
-import { agentWords } from "../../core/records/agent.ts";
-import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { shortDigest } from "../../core/json/digest.ts";
 import {
   type Attachment,
@@ -18,11 +13,24 @@ import {
   time,
 } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
-import { objectChanges, type Plan, type PlannedChange, procedureIn } from "../../core/records/plan.ts";
-import { isOnlyAnswered } from "../../core/ports/effects.ts";
-import { isOver, type Request, type StepRecord, standingVotes, type Ticket, type Vote } from "../../core/records/request.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import { isOnlyAnswered } from "../../core/ports/effects.ts";
+import type { Credential } from "../../core/records/access.ts";
+import { agentWords } from "../../core/records/agent.ts";
+import { objectChanges, type Plan, type PlannedChange, procedureIn } from "../../core/records/plan.ts";
+import {
+  isOver,
+  type Request,
+  type StepRecord,
+  standingVotes,
+  type Ticket,
+  type Vote,
+} from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+import type { Told } from "../change-view.ts";
+import { changeView } from "../view.ts";
+import { moreInDiff } from "../words.ts";
 import { groupedParts, toldOneByOne } from "./grouped-changes.ts";
 
 /** So many changed fields stand in the card; more are in the attached diff, and the card says so. */

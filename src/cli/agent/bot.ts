@@ -1,6 +1,6 @@
 // The bot as a person's own machine sees it: its address, what it says about signing in, and the one way to call it.
 
-import type { AgentScope } from "../../core/records/agent.ts";
+import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/config/agent-oauth.ts";
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../core/json/read-json.ts";

@@ -1,11 +1,11 @@
 // `countersign approval ask`: asks, waits, and checks that the statement is the answer to this very question.
 import { randomUUID } from "node:crypto";
-import { systemClock as clock } from "../../core/time/system-clock.ts";
-import { parseOptions } from "../../core/text/cli-options.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { readDuration } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { parseOptions } from "../../core/text/cli-options.ts";
+import { systemClock as clock } from "../../core/time/system-clock.ts";
+import { readDuration } from "../../core/verbs/params.ts";
 import { wrongKey } from "../../features/approval-service/model/asked.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
 import { keyPaths } from "../../features/approval-service/model/keys.ts";

@@ -1,8 +1,8 @@
 // Calls of the approval service from a pipeline. All of them can be repeated, so a restart of the bot ends no wait.
 
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
-import type { Clock } from "../../core/ports/clock.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
 import { type Calling, call } from "../../integrations/https/get.ts";
 
 export interface Service {

@@ -1,9 +1,9 @@
 // `countersign approval verify`: is this statement an approval of exactly this action? It calls nothing.
 
-import { systemClock } from "../../core/time/system-clock.ts";
-import { parseOptions } from "../../core/text/cli-options.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { parseOptions } from "../../core/text/cli-options.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
 import type { CliRun } from "../commands.ts";
 import { refused } from "../output.ts";

@@ -1,13 +1,14 @@
 // Whether the configuration file is what rules: after a restore, or a change that nobody countersigned, the bot runs by another one.
-import { systemClock } from "../../core/time/system-clock.ts";
-import { completed, meaningOfParts } from "../../config/countersigned.ts";
-import { isConfigErrors, withPolicy } from "../../config/load.ts";
-import { renderConfigErrors } from "../../config/problem.ts";
-import { type JsonObject, mapAt } from "../../core/json/json.ts";
+
 import { fileDiffers } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";
 import { whyUnopenable } from "../../app/openable.ts";
 import { acceptText } from "../../app/policy.ts";
+import { completed, meaningOfParts } from "../../config/countersigned.ts";
+import { isConfigErrors, withPolicy } from "../../config/load.ts";
+import { renderConfigErrors } from "../../config/problem.ts";
+import { type JsonObject, mapAt } from "../../core/json/json.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { storedSetting } from "../../store/at-rest.ts";
 import { storedSettingOn } from "../../store/postgres/at-rest.ts";
 import { openLog } from "../log.ts";

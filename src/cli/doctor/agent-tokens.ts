@@ -1,13 +1,12 @@
 // Whether the provider can give agents tokens that the bot can check. Only a real sign-in shows audience and subject.
 import { randomBytes } from "node:crypto";
+import { reachProvider } from "../../app/resource-server.ts";
+import { type AgentOAuth, agentScopes, resourceOf } from "../../core/config/agent-oauth.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
-import { agentScopes } from "../../core/records/agent.ts";
-import { type AgentOAuth, resourceOf } from "../../core/config/agent-oauth.ts";
 import { introspect } from "../../integrations/oidc/access/introspection.ts";
 import { type Reach, unanswered } from "../../integrations/oidc/access/reach.ts";
 import { publishedKeys } from "../../integrations/oidc/access/signed.ts";
 import type { Endpoints } from "../../integrations/oidc/settings.ts";
-import { reachProvider } from "../../app/resource-server.ts";
 import { type Finding, fail, ok, type Patient, warn } from "./finding.ts";
 
 const what = "agents' tokens";

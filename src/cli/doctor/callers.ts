@@ -1,5 +1,5 @@
 // Whether each caller of the approval service has its own token. The bot does not start otherwise.
-import { checkedCallers } from "../../app/approval-service.ts";
+import { checkedCallers } from "../../features/approval-service/callers.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 const what = "approval service";

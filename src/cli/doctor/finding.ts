@@ -1,11 +1,12 @@
 // What a check of `doctor` says: how it stands, what was seen, and how to mend it.
+
+import type { RunningBot } from "../../app/server/control-client.ts";
 import type { Config } from "../../core/config/config.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
 import type { Directory } from "../../integrations/slack/directory.ts";
 import type { Examined } from "../../integrations/slack/examine.ts";
-import type { RunningBot } from "../../app/server/control-client.ts";
 import type { NamedDatabase } from "../database.ts";
 
 export interface Finding {

@@ -1,7 +1,8 @@
 // Whether the bot may end what it grants in each cluster, in its own name: who was granted something may be gone by then.
-import { grantedRoles } from "../../features/access/model/manifests.ts";
+
+import type { Access } from "../../core/kube/access.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
-import type { Access } from "../../core/ports/clusters.ts";
+import { grantedRoles } from "../../features/access/model/manifests.ts";
 import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 

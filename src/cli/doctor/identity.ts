@@ -1,9 +1,9 @@
 // Whether people can sign in: the address they come to, the provider's discovery document, and both clients' secrets.
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../../core/time/system-clock.ts";
+import { openOidcProviders } from "../../app/oidc.ts";
 import type { IdentityConfig } from "../../core/config/config.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { openOidcProviders } from "../../app/oidc.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { openLog } from "../log.ts";
 import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
 

@@ -1,11 +1,11 @@
 // Whether the bot can act as people where it must, and as nobody else, in each cluster that knows people.
 
 import { verbs } from "../../commands/index.ts";
-import type { AccessRule } from "../../core/verbs/action.ts";
-import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
-import type { Access } from "../../core/ports/clusters.ts";
+import type { Access } from "../../core/kube/access.ts";
 import { approvedGroup, roleOf } from "../../core/kube/role.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
+import type { AccessRule } from "../../core/verbs/action.ts";
 import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";

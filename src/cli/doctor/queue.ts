@@ -1,8 +1,9 @@
 // Whether the queue that replicas share can be used, and would keep what it is given.
+
+import { queueDatabaseOf } from "../../app/database.ts";
 import type { ExaminedRedis } from "../../jobs/bullmq/examine.ts";
 import type { ExaminedSchema } from "../../jobs/bullmq/examine-postgres.ts";
 import { type RedisAddress, redisAddressIn } from "../../jobs/bullmq/redis-address.ts";
-import { queueDatabaseOf } from "../../app/database.ts";
 import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
 
 const what = "queue";

@@ -17,7 +17,13 @@ export const checkRecord: Check = async ({ config, bot, database, env }) => {
   if (bot === null && !(await hasRecord(directory, database)))
     return [ok(what, "No audit log yet: the first start creates it.")];
   if (bot !== null && bot.status.sealed !== null)
-    return [fail(what, bot.status.sealed, "Run countersign audit verify, then follow docs/security/audit-log.md, “Recovery”.")];
+    return [
+      fail(
+        what,
+        bot.status.sealed,
+        "Run countersign audit verify, then follow docs/security/audit-log.md, “Recovery”.",
+      ),
+    ];
   const verifier = await verifierFrom(join(directory, "keys", "audit.vkey"));
   if (verifier === null) return [fail(what, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
   const checkpoints = await checkpointsIn(config.audit.checkpoints).catch(() => []);

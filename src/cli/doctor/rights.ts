@@ -1,8 +1,8 @@
 // What the bot's own account may do in each cluster, asked of the cluster: too little is said, too much impersonation fails.
 import { verbs } from "../../commands/index.ts";
-import type { AccessRule } from "../../core/verbs/action.ts";
+import type { Access } from "../../core/kube/access.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
-import type { Access } from "../../core/ports/clusters.ts";
+import type { AccessRule } from "../../core/verbs/action.ts";
 import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 

@@ -1,10 +1,10 @@
 // Whether every outside system answers, takes its credential, and has what the configuration names of it.
 
-import { systemClock } from "../../core/time/system-clock.ts";
-import { fitsAny } from "../../core/text/glob.ts";
 import type { Rule } from "../../core/policy/policy.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { namesVerbsOf, openingWords } from "../../core/policy/rule-verbs.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { fitsAny } from "../../core/text/glob.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { systems } from "../../integrations/index.ts";
 import type { Configured } from "../../integrations/system/define.ts";
 import { configuredOf, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";

@@ -2,9 +2,9 @@
 import { clusterOfLabels } from "../../core/config/cluster-scope.ts";
 import { webhookSenders } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
+import { webhookToken } from "../../features/incidents/webhook-token.ts";
 import { alertmanager } from "../../integrations/alertmanager/index.ts";
 import { configuredOf } from "../../integrations/system/open.ts";
-import { webhookToken } from "../../app/webhook.ts";
 import { type Check, fail, ok } from "./finding.ts";
 
 const what = "alert webhook";

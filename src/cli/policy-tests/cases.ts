@@ -7,11 +7,11 @@ import { parseConfigText } from "../../config/document.ts";
 import { type ConfigErrors, errorsAt, type Path, type Problem } from "../../config/problem.ts";
 import { suggested, unlessKnown } from "../../config/suggestion.ts";
 import { problemsIn } from "../../config/written.ts";
-import { agentsRule } from "../../core/records/agent.ts";
 import type { PolicyProblem } from "../../core/config/config.ts";
+import { readSetting } from "../../core/config/settings.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import type { Expectation, PolicyCase, Supposition } from "../../core/policy/policy-case.ts";
-import { readSetting } from "../../core/config/settings.ts";
+import { agentsRule } from "../../core/records/agent.ts";
 import { type GivenContext, readGiven } from "./given.ts";
 import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
 

@@ -2,11 +2,11 @@
 
 import { exactlyOne } from "../../config/checks.ts";
 import { assurance, moment } from "../../config/kinds.ts";
+import * as s from "../../core/config/settings.ts";
+import type { RiskKind } from "../../core/policy/risk.ts";
 import { ciResults } from "../../core/records/ci.ts";
 import { severities } from "../../core/records/incident.ts";
 import { gateResults } from "../../core/records/quality.ts";
-import type { RiskKind } from "../../core/policy/risk.ts";
-import * as s from "../../core/config/settings.ts";
 
 const pods = { minimum: 0, maximum: 1_000_000 };
 

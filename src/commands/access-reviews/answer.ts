@@ -1,10 +1,11 @@
 // `access review keep` and `access review revoke`: a reviewer's answer about one item.
-import { defineOwn } from "../../core/verbs/action.ts";
+
+import { notice } from "../../core/messages/notice.ts";
 import type { KeepOrRevoke } from "../../core/records/campaign.ts";
-import { optionalRest, word } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
-import { notice } from "../../features/incidents/model/words.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { optionalRest, word } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
 const answering = (choice: KeepOrRevoke, summary: string) =>

@@ -1,10 +1,11 @@
 // `access review`: the items that wait for this reviewer, each with its two buttons.
-import { defineRead } from "../../core/verbs/action.ts";
-import { type CampaignItem, needsAnswer, withoutAnswer } from "../../core/records/campaign.ts";
+
 import { code, message, type Piece, time } from "../../core/messages/message.ts";
-import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
+import { type CampaignItem, needsAnswer, withoutAnswer } from "../../core/records/campaign.ts";
 import { refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
 
 const pageSize = 10;
 const pages = { usage: "N", summary: "which page", min: 1, max: 100 };

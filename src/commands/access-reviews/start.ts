@@ -1,15 +1,16 @@
 // `access review start`: asks a group to keep or revoke each grant and standing binding of a place.
-import { defineChange } from "../../core/verbs/action.ts";
-import { type CampaignTerms, campaignItemsMost, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
-import { checkNeeds } from "../../core/verbs/check.ts";
-import { digestOf } from "../../core/json/digest.ts";
-import { asGroupName } from "../../core/ids.ts";
-import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
-import { plainTime } from "../../core/messages/plain-text.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
+
 import { draft } from "../../changes/drafts/change.ts";
+import { asGroupName } from "../../core/ids.ts";
+import { digestOf } from "../../core/json/digest.ts";
+import { plainTime } from "../../core/messages/plain-text.ts";
+import { type CampaignTerms, campaignItemsMost, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { checkNeeds } from "../../core/verbs/check.ts";
+import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
 import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
+import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 
 const example = "access review start platform -n shop for 7d --unanswered keep";
 const dayMs = 86_400_000;

@@ -1,7 +1,8 @@
 // `access review stop`: ends the review before its deadline.
-import { defineOwn } from "../../core/verbs/action.ts";
+
+import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { notice } from "../../features/incidents/model/words.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 
 export const stopAccessReview = defineOwn({
   name: "access review stop",

@@ -1,14 +1,14 @@
 // `can-i`: what the policy would say to a verb on a target, before anybody is asked.
 
-import { defineRead } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+import { eligibleParts } from "../../changes/render/request.ts";
 import { message, type Part, type Text } from "../../core/messages/message.ts";
-import { nearest } from "../../core/text/nearest.ts";
-import { flag, said, scope, type Target, word } from "../../core/verbs/params.ts";
 import { asDiff, type Decision, type Question } from "../../core/policy/policy.ts";
 import type { Catalogue, PolicyView, Standing, VerbEntry } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { eligibleParts } from "../../changes/render/request.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { flag, said, scope, type Target, word } from "../../core/verbs/params.ts";
 import { furtherArgs, furtherParams, isPersonFirst } from "../../features/access/model/further-words.ts";
 
 const verbWords = { usage: "VERB", summary: "the command, with - for a space: set-image" };

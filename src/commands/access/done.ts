@@ -1,8 +1,9 @@
 // `done`: as `revoke`, for the holder alone, who needs the access no longer; it ends before its time.
+
+import { endedMessage } from "../../changes/render/grant.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { wordOf } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { endedMessage } from "../../changes/render/grant.ts";
 import { grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const done = defineOwn({

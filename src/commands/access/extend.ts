@@ -1,5 +1,12 @@
 // `extend`: an active grant gets more time, by the same approvals as granting, and never more than its role may be held.
 
+import { draft, mergePatch } from "../../changes/drafts/change.ts";
+import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
+import { expiresAfter } from "../../changes/grants/grant-objects.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import { accessesOf, type RightsRule } from "../../core/kube/rights.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
 import {
   expiresAfterAnnotation,
   type Grant,
@@ -7,24 +14,18 @@ import {
   type PlannedAccess,
   type RoleConfig,
 } from "../../core/records/access.ts";
-import { defineChange } from "../../core/verbs/action.ts";
-import { type JsonObject, textAt } from "../../core/json/json.ts";
-import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import { membershipChange } from "../../core/records/membership.ts";
-import { durationText, durationWord, readDuration, said, wordOf } from "../../core/verbs/params.ts";
-import type { Draft, Invocation, ObjectChange } from "../../core/records/plan.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { accessesOf, type RightsRule } from "../../core/kube/rights.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { findRequest } from "../../core/verbs/find-request.ts";
+import { durationText, durationWord, readDuration, said, wordOf } from "../../core/verbs/params.ts";
+import { findGrant, grantAgain, grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
+import { rightsLines } from "../../features/access/model/rights.ts";
+import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { patchGrants } from "../cluster/rights/access.ts";
-import { draft, mergePatch } from "../../changes/drafts/change.ts";
-import { findRequest } from "../../core/verbs/find-request.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
-import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
-import { findGrant, grantAgain, grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
-import { expiresAfter } from "../../changes/grants/grant-objects.ts";
-import { rightsLines } from "../../features/access/model/rights.ts";
 
 const forWords = { usage: "DURATION", summary: "how much longer: 30m, 1h" };
 

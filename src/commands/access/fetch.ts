@@ -1,8 +1,9 @@
 // `kubeconfig`: a link to the page that shows the kubeconfig of a token grant to its holder, once; it never comes into Slack.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { code, message, time } from "../../core/messages/message.ts";
-import { wordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import { grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const fetchKubeconfig = defineOwn({

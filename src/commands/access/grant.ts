@@ -1,21 +1,36 @@
 // `grant`: access for a time, for somebody or for oneself: planned, countersigned, and ended by others than the bot.
-import type { RoleConfig } from "../../core/records/access.ts";
-import { defineChange } from "../../core/verbs/action.ts";
-import { durationWord, flag, flagOf, place, readDuration, said, type Target, word, wordOf } from "../../core/verbs/params.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
+import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
+import { grantKinds } from "../../changes/grants/grant-objects.ts";
+import { credentialFor, startOf, wrongLength } from "../../changes/grants/grant-time.ts";
 import { type Person, refOf } from "../../core/person.ts";
+import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { createGrants } from "../cluster/rights/access.ts";
-import { draft } from "../../changes/drafts/change.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import {
+  durationWord,
+  flag,
+  flagOf,
+  place,
+  readDuration,
+  said,
+  type Target,
+  word,
+  wordOf,
+} from "../../core/verbs/params.ts";
 import { type GrantFacts, grantDraft, whereText } from "../../features/access/model/grant-draft.ts";
-import { type MembershipFacts, membershipDraft, observeMembership } from "../../features/access/model/grant-membership.ts";
-import { grantKinds } from "../../changes/grants/grant-objects.ts";
+import {
+  type MembershipFacts,
+  membershipDraft,
+  observeMembership,
+} from "../../features/access/model/grant-membership.ts";
 import { heldForATime, heldUntil, isOwnRights } from "../../features/access/model/grant-overlap.ts";
-import { credentialFor, startOf, wrongLength } from "../../changes/grants/grant-time.ts";
 import { granteeOf, namesIn, readPerson } from "../../features/access/model/grantee.ts";
 import { gainedBy } from "../../features/access/model/rights.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { createGrants } from "../cluster/rights/access.ts";
 
 const forWords = { usage: "DURATION", summary: "how long: 30m, 2h" };
 const fromWords = { usage: "TIME", summary: "start later: 18:00, 2026-12-23T18:00, “18:00 Europe/Berlin”" };

@@ -1,10 +1,11 @@
 // `grants`: who has access for a time now, or will have it, and until when.
-import type { Grant } from "../../core/records/access.ts";
-import { defineRead } from "../../core/verbs/action.ts";
-import { message } from "../../core/messages/message.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+
 import { grantParts } from "../../changes/render/grant.ts";
+import { message } from "../../core/messages/message.ts";
+import type { Grant } from "../../core/records/access.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { granteeOf, readPerson } from "../../features/access/model/grantee.ts";
 
 const most = 100;

@@ -1,9 +1,10 @@
 // `review`: what somebody thinks of a use of break-glass, after the fact.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { code, message } from "../../core/messages/message.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
+import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
 export const review = defineOwn({

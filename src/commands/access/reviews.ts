@@ -1,7 +1,8 @@
 // `reviews`: uses of break-glass and what was said of them, those that still wait first.
-import { defineRead } from "../../core/verbs/action.ts";
-import type { Review } from "../../core/records/break-glass.ts";
+
 import { code, message, type Part, type Piece, person, time } from "../../core/messages/message.ts";
+import type { Review } from "../../core/records/break-glass.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 
 const most = 20;
 

@@ -1,9 +1,10 @@
 // `revoke`: somebody's access ends now; said only after it was read back.
+
+import { endedMessage } from "../../changes/render/grant.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
-import { endedMessage } from "../../changes/render/grant.ts";
 import { grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const revoke = defineOwn({

@@ -1,9 +1,10 @@
 // `shorten`: somebody who may countersign a grant lets it be shorter than it was asked for; never longer.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { code, message } from "../../core/messages/message.ts";
-import { durationText, readDuration, said, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
+import { durationText, readDuration, said, wordOf } from "../../core/verbs/params.ts";
 
 const requestWords = { usage: "REQUEST", summary: "the id of the waiting request" };
 const lengthWords = { usage: "DURATION", summary: "the new length: 30m" };

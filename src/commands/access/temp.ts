@@ -1,8 +1,8 @@
 // `temporary`: everything that ends or begins by itself: grants, planned starts, freezes.
 
+import { code, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { code, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 
 export const temp = defineRead({
   name: "temp",

@@ -1,14 +1,15 @@
 // `backup`: one backup now, made as its schedule would make it, and followed to its end.
 
-import { type Asking, defineChange } from "../../core/verbs/action.ts";
-import { fullName, typedName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
-import type { Draft } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { jobDraft } from "../../changes/drafts/job-from.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import type { Draft } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { target } from "../../core/verbs/params.ts";
 import { whyHeld } from "../../features/quality/model/holds.ts";
+import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { postgresBackup } from "./providers/cloudnative-pg.ts";
 import { backupLabel, sourceKinds, systemLabelOf } from "./providers/system.ts";
 import { veleroBackup } from "./providers/velero.ts";

@@ -1,13 +1,14 @@
 // `backups`: the last good backup of each system, and its age against the RPO.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { fullName } from "../../core/kube/kube.ts";
-import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
+import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { postgresSystems } from "./providers/cloudnative-pg.ts";
 import { jobSystems } from "./providers/jobs.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
 import { render } from "./providers/render.ts";
 import { type Found, sourceKinds } from "./providers/system.ts";
 import { veleroSystems } from "./providers/velero.ts";

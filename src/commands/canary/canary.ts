@@ -1,8 +1,12 @@
 // `canary`: shifts a route's weights step by step. The plan's change is the first step, and its end holds the rest.
-import { defineChange } from "../../core/verbs/action.ts";
-import { canaryTerms, patienceMs } from "../../core/records/canary.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
+import { canaryTerms, patienceMs } from "../../core/records/canary.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { workloadBehind } from "../../kubernetes/live/behind.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import {
   type Backend,
   backendsIn,
@@ -15,11 +19,8 @@ import {
   splitPatch,
   splitsWith,
 } from "../../kubernetes/routes.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { workloadBehind } from "../../kubernetes/live/behind.ts";
-import { canaryParams } from "./params.ts";
 import { routingChange, whyControlled } from "../traffic/routing/routing-change.ts";
+import { canaryParams } from "./params.ts";
 
 /** The request waits this long for an undo that fails. The bot keeps trying after that too. */
 const undoWithinMs = 10 * 60_000;

@@ -1,6 +1,7 @@
 // The parameters of `canary`, with their limits.
-import { flag, flagOf, readDuration, target, wholeNumber, word } from "../../core/verbs/params.ts";
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { flag, flagOf, readDuration, target, wholeNumber, word } from "../../core/verbs/params.ts";
 import { routeKinds } from "../../kubernetes/routes.ts";
 
 const wrong = (says: string, example: string): Refusal =>

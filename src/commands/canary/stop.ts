@@ -1,6 +1,7 @@
 // `canary stop`: puts the weights back. That was approved with the start, so it needs no votes.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { message } from "../../core/messages/message.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { word } from "../../core/verbs/params.ts";
 
 export const stopCanary = defineOwn({

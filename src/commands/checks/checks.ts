@@ -1,9 +1,11 @@
 // `checks`: runs a set of routine checks and answers with one digest.
-import { type Asking, defineRead } from "../../core/verbs/action.ts";
-import { type Check, checkNeeds, checkSets } from "../../core/verbs/check.ts";
+
 import { fullName } from "../../core/kube/kube.ts";
-import { flag, flagOf, optionalWordOf, scope, wholeNumber } from "../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { type Check, checkNeeds, checkSets } from "../../core/verbs/check.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { flag, flagOf, optionalWordOf, scope, wholeNumber } from "../../core/verbs/params.ts";
 import { digestOf, shortHash } from "./findings/digest.ts";
 import { placeText } from "./findings/mends.ts";
 import { render, type Shown } from "./findings/render.ts";

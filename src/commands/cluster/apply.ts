@@ -1,20 +1,22 @@
 // `apply`: manifests of any kind the cluster knows, by server-side apply, with a diff per object.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { fullName, kindTitle } from "../../core/kube/kube.ts";
-import { document, flag, flagOf, onOff } from "../../core/verbs/params.ts";
-import type { Draft, ObjectChange } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import type { Draft } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { document, flag, flagOf, onOff } from "../../core/verbs/params.ts";
+import { clusterFor } from "../../kubernetes/live/place.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { isSpark } from "../../kubernetes/spark/application.ts";
-import { draft } from "../../changes/drafts/change.ts";
-import { clusterFor } from "../../kubernetes/live/place.ts";
 import { appliedGoal } from "../spark/applications/plan.ts";
 import { applyChange, type ConflictWay, conflictWays, type Prepared } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
-import { readAsWords } from "./rights/read-as.ts";
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { duplicateIn, splitStages } from "./manifests/stages.ts";
+import { readAsWords } from "./rights/read-as.ts";
 
 interface Facts {
   readonly cluster: string;

@@ -1,25 +1,15 @@
 // `changes`: what changed here of late, newest first, for whoever is called at night.
+
+import { changesKeptMs } from "../../core/ports/recent-changes.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
-import { changesKeptMs, type SeenChanges } from "../../core/ports/recent-changes.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { type Own, ownChanges } from "./changes/own.ts";
+import { ownChanges } from "./changes/own.ts";
 import { placeOf } from "./changes/place.ts";
-import { render } from "./changes/render.ts";
+import { type Facts, render } from "./changes/render.ts";
 
 const usualMs = 2 * 60 * 60_000;
 const since = { usage: "DURATION", summary: "how far back: 2h by default, 24h at most" };
-
-export interface Facts {
-  readonly where: string;
-  /** In ms. */
-  readonly since: number;
-  readonly until: number;
-  readonly seen: SeenChanges;
-  readonly own: Own;
-  /** Names need their namespace. */
-  readonly isWide: boolean;
-}
 
 export const changes = defineRead({
   name: "changes",

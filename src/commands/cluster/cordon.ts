@@ -1,10 +1,11 @@
 // `cordon`: a node takes no new pods, as kubectl does it; what runs there keeps running.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { noneLeft, othersNotes, othersThatTakePods } from "./nodes/other-nodes.ts";
 

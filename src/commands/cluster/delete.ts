@@ -1,14 +1,15 @@
 // `delete`: one object is deleted, guarded by its uid.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject, kindTitle, pathOf } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
-import { ownershipFacts } from "../../kubernetes/ownership.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
+import { meaningOf } from "../../kubernetes/normalise.ts";
+import { ownershipFacts } from "../../kubernetes/ownership.ts";
 
 const deletionWithinMs = 10 * 60_000;
 

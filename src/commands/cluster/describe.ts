@@ -1,14 +1,14 @@
 // `describe`: one object with its recent events, as a page of its kind or as YAML; secret values never.
 import { randomBytes } from "node:crypto";
-import { defineRead } from "../../core/verbs/action.ts";
 import { mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { onOff, target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { onOff, target } from "../../core/verbs/params.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
-import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { pageOf } from "./pages/index.ts";
 import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";
 

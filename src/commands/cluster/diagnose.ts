@@ -1,24 +1,24 @@
 // `diagnose`: what is wrong with a workload, a namespace, a node or a cluster, since when, and the way out.
 
-import { defineRead } from "../../core/verbs/action.ts";
+import { ownTurn } from "../../core/async/turns.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
 import type { Attachment } from "../../core/messages/message.ts";
-import { onOff, scope, type Target } from "../../core/verbs/params.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { ownTurn } from "../../core/async/turns.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
-import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
-import { momentsIn } from "../diagnose/moments.ts";
-import { applications, schedules } from "../../kubernetes/spark/application.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { onOff, scope, type Target } from "../../core/verbs/params.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { clusterFor } from "../../kubernetes/live/place.ts";
+import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pages.ts";
+import { signalsAbout } from "../../kubernetes/live/signals.ts";
+import { applications, schedules } from "../../kubernetes/spark/application.ts";
+import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { usedChanges } from "../diagnose/gather/of-changes.ts";
-import { linksTo, type Page, pagesAbout } from "../../features/incidents/model/related-pages.ts";
 import { render } from "../diagnose/gather/render.ts";
-import { signalsAbout } from "../diagnose/gather/signals.ts";
 import { asPolicyLets } from "../diagnose/gather/without-logs.ts";
+import { momentsIn } from "../diagnose/moments.ts";
 
 export interface Seen {
   readonly cluster: string;

@@ -1,19 +1,20 @@
 // `diff`: what applying a manifest would change, without asking anybody for anything.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { type Attachment, code, message, type Part } from "../../core/messages/message.ts";
-import { document, flag, type Target } from "../../core/verbs/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { document, flag, type Target } from "../../core/verbs/params.ts";
 import { withZeros } from "../../kubernetes/left-out.ts";
+import { clusterFor, scopeIn } from "../../kubernetes/live/place.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
-import { clusterFor, scopeIn } from "../../kubernetes/live/place.ts";
 import { locate } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
-import { readAsWords } from "./rights/read-as.ts";
 import { splitStages } from "./manifests/stages.ts";
+import { readAsWords } from "./rights/read-as.ts";
 
 interface Facts {
   readonly diffs: readonly ObjectDiff[];

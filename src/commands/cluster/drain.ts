@@ -1,12 +1,13 @@
 // `drain`: a node is cordoned and its pods are evicted, one after another, as kubectl does it.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at, numberAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
-import { onOff, target } from "../../core/verbs/params.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { onOff, target } from "../../core/verbs/params.ts";
 import { type Drained, evictionWithinMs, type Fate, fateOf } from "../../kubernetes/drain.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { blockedRisks, evictionOf, evictionRisks, guardedLast, type Leaving, twiceGuarded } from "./nodes/evictions.ts";
 import { noneLeft, othersNotes, othersThatTakePods } from "./nodes/other-nodes.ts";

@@ -1,9 +1,10 @@
 // `events`: what Kubernetes says happened, newest first.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { message, type Part } from "../../core/messages/message.ts";
-import { flagOf, onOff, readDuration, scope, type Target, withExample } from "../../core/verbs/params.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flagOf, onOff, readDuration, scope, type Target, withExample } from "../../core/verbs/params.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { clusterFor } from "../../kubernetes/live/place.ts";
 import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";

@@ -1,12 +1,13 @@
 // `get`: objects as kubectl prints them, by the server's own table. Secrets show names and ages only, as the server's table does.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import type { Kind } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
-import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { chosenBy } from "../../kubernetes/chosen-by.ts";
+import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
 import { readSelector } from "./workloads/label-selector.ts";
 
 const most = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };

@@ -1,15 +1,15 @@
 // `history`: the revisions that a rollback can go to.
 
-import { defineRead } from "../../core/verbs/action.ts";
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { riskParts } from "../../changes/render/request.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
-import { target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import type { Revision } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { riskParts } from "../../changes/render/request.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { clock } from "./workloads/events.ts";

@@ -1,10 +1,10 @@
 // `logs`: the last lines of a container, from a pod or from a workload's newest pod that has trouble.
 import { RE2JS } from "re2js";
-import { defineRead } from "../../core/verbs/action.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { flag, flagOf, onOff, readDuration, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flag, flagOf, onOff, readDuration, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
 import { keptLog } from "./logs/kept-log.ts";
 import { type LiveLog, liveLog, usualTail } from "./logs/live-log.ts";
 

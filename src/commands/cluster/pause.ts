@@ -1,16 +1,16 @@
 // `pause`: a Deployment's rollout stops where it is.
 
-import { defineChange } from "../../core/verbs/action.ts";
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
-import { pauseRollout } from "../rollouts/argo/pausing.ts";
-import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
-import { useRollout } from "../rollouts/argo/use-rollout.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { pauseRollout } from "../rollouts/argo/pausing.ts";
+import { useRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
 import { factsOfPause } from "./workloads/template-facts.ts";
 import { pausable } from "./workloads/workloads.ts";

@@ -1,17 +1,18 @@
 // `restart`: every pod of a workload is replaced, by kubectl's own annotation on the pod template.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { heldBack, rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
-import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { restartAtOf, restartRollout } from "../rollouts/argo/restarting.ts";
 import { useRollout } from "../rollouts/argo/use-rollout.ts";
-import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { patchWorkloads } from "./rights/access.ts";
-import { heldBack, rolloutOf } from "../../changes/drafts/rollout.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
 

@@ -1,10 +1,15 @@
 // `rollback`: back to an earlier revision, by kubectl's own algorithm for each kind of workload.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { draft, jsonPatch, spoken, strategicMerge } from "../../changes/drafts/change.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube/kube.ts";
-import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
-import { type ObjectChange, objectChanges } from "../../core/records/plan.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
 import {
   imagesOf,
   lastReady,
@@ -15,15 +20,12 @@ import {
   withoutHash,
 } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { meaningOf, sameMeaning } from "../../kubernetes/normalise.ts";
-import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, jsonPatch, spoken, strategicMerge } from "../../changes/drafts/change.ts";
-import { checkRolledOut, useRollout } from "../rollouts/argo/use-rollout.ts";
+import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { meaningOf, sameMeaning } from "../../kubernetes/normalise.ts";
+import { checkRolledOut, useRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
-import type { Workload } from "../../kubernetes/live/neighbours.ts";
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
 

@@ -1,10 +1,10 @@
 // `run`: a CronJob's job at once.
 
+import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { jobDraft } from "../../changes/drafts/job-from.ts";
-import { readOrigin } from "../../kubernetes/live/made-from.ts";
 import { whyHeld } from "../../features/quality/model/holds.ts";
+import { readOrigin } from "../../kubernetes/live/made-from.ts";
 
 export const run = defineChange({
   name: "run",

@@ -1,25 +1,26 @@
 // `scale`: another number of replicas, by the scale subresource as kubectl does it.
 
-import { defineChange } from "../../core/verbs/action.ts";
+import { goalOf, patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { draft, mergePatch, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";
-import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
-import type { Bound, Draft } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Bound } from "../../core/records/object-change.ts";
+import type { Draft } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claims.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
+import { clusterOf, gone } from "../../kubernetes/live/live.ts";
+import { observationsOf, type Workload } from "../../kubernetes/live/neighbours.ts";
+import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
-import { draft, mergePatch, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
-import { clusterOf, gone } from "../../kubernetes/live/live.ts";
-import { goalOf, patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { formatRunBy, useRollout } from "../rollouts/argo/use-rollout.ts";
-import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { patchScales } from "./rights/access.ts";
-import { observationsOf, type Workload } from "../../kubernetes/live/neighbours.ts";
 import { scalable } from "./workloads/workloads.ts";
 
 const replicas = { usage: "N", summary: "the number of replicas", min: 0, max: 10_000 };

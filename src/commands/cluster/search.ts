@@ -1,8 +1,18 @@
 // `search`: words in the logs of pods, also of those that are gone, in whatever log system the company has.
 
-import { defineRead, type SystemPlace } from "../../core/verbs/action.ts";
-import { type ClusterView, formatClusters, hasOtherCluster, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
+import {
+  type ClusterView,
+  formatClusters,
+  hasOtherCluster,
+  mixedWarning,
+  viewOf,
+} from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
+import { logLevels } from "../../core/ports/log-search.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { SystemPlace } from "../../core/verbs/context.ts";
 import {
   clusterIn,
   flag,
@@ -13,11 +23,9 @@ import {
   type Target,
   withExample,
 } from "../../core/verbs/params.ts";
-import { logLevels } from "../../core/ports/log-search.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
 import { podsOf } from "../../kubernetes/pod-names.ts";
-import { type FoundLogs, logMessage } from "./logs/log-answer.ts";
+import type { FoundLogs } from "./logs/found-logs.ts";
+import { logMessage } from "./logs/log-answer.ts";
 import { clustersOf, logServerFor, whyNoLogs } from "./logs/log-server.ts";
 import { lastly, searchLogs } from "./logs/search-logs.ts";
 

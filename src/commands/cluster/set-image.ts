@@ -1,15 +1,16 @@
 // `set image`: other images for a workload's containers, as kubectl set image.
-import { defineChange } from "../../core/verbs/action.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
+
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import { rest, target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
-import { checkRolledOut } from "../rollouts/argo/use-rollout.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { rest, target } from "../../core/verbs/params.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { checkRolledOut } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
 

@@ -1,8 +1,6 @@
 // `status`: what runs and what is not well, from the watch caches: all clusters, one, a namespace, a workload.
 
-import { defineRead } from "../../core/verbs/action.ts";
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
-import { scope, type Target } from "../../core/verbs/params.ts";
 import type {
   Cluster,
   Clusters,
@@ -13,6 +11,8 @@ import type {
 } from "../../core/ports/clusters.ts";
 import type { PartHealth } from "../../core/ports/health.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { scope, type Target } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";

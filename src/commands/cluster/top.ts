@@ -1,11 +1,12 @@
 // `top`: what pods or nodes use now, from the metrics API.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { message } from "../../core/messages/message.ts";
-import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { mebibytes } from "../../kubernetes/quantity.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
 import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { mebibytes } from "../../kubernetes/quantity.ts";
 
 const what = { usage: "pods|nodes", summary: "what to show" };
 

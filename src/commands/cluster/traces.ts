@@ -1,13 +1,14 @@
 // `traces`: the requests of a service that failed, then the slowest, in whatever trace system the company has.
 
-import { defineRead, type SystemPlace } from "../../core/verbs/action.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
 import { formatServer, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
-import { nearest } from "../../core/text/nearest.ts";
-import { flag, flagOf, readDuration, withExample, word } from "../../core/verbs/params.ts";
 import type { TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import type { SystemPlace } from "../../core/verbs/context.ts";
+import { flag, flagOf, readDuration, withExample, word } from "../../core/verbs/params.ts";
 import { clustersOf, whyNoLogs } from "./logs/log-server.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
 import { traceServerFor } from "./logs/trace-server.ts";

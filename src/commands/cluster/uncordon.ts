@@ -1,10 +1,11 @@
 // `uncordon`: a node takes new pods again, as kubectl does it.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 
 export const uncordon = defineChange({

@@ -1,13 +1,14 @@
 // `who-can`: whom a cluster's roles and bindings let do something, as far as the asker may read them.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
-import { flag, word, wordOf } from "../../core/verbs/params.ts";
-import type { Access } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { type Held, type Holder, holdersOf } from "../../kubernetes/who-can.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flag, word, wordOf } from "../../core/verbs/params.ts";
 import { chosenBy } from "../../kubernetes/chosen-by.ts";
+import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { type Held, type Holder, holdersOf } from "../../kubernetes/who-can.ts";
 import { readRbac } from "./rights/read-rbac.ts";
 
 const kindWords = { usage: "KIND[/NAME]", summary: "the kind, with a name or a subresource: secrets/db, pods/exec" };

@@ -1,6 +1,7 @@
 // Pods that show the same sign are one finding, on the workload that they are of.
-import { textAt } from "../../core/json/json.ts";
+
 import { kept } from "../../core/async/kept.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { workloadState } from "../../kubernetes/health.ts";
 import { conditionOf } from "./conditions.ts";

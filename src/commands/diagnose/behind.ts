@@ -1,6 +1,7 @@
 // What stands behind a service's and an ingress' address.
-import { at, type Json, listAt } from "../../core/json/json.ts";
+
 import { kept } from "../../core/async/kept.ts";
+import { at, type Json, listAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { isWanted } from "./among-pods.ts";
 import { type Named, nameOf } from "./named.ts";

@@ -1,6 +1,7 @@
 // The conditions in an object's status.
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+
 import { kept } from "../../core/async/kept.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { momentAt } from "./times.ts";
 
 /** By type; of two of a type the first counts. */

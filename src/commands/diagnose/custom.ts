@@ -1,7 +1,8 @@
 // Custom resources, as far as they are alike: most operators keep a condition Ready.
-import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
+
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { conditionIn, conditionOf } from "./conditions.ts";
 
 export const isCustomApi = (apiVersion: string): boolean =>

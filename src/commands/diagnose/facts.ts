@@ -1,6 +1,6 @@
 // What was read of the world around a target: all that a verdict may rest on.
 import type { KubeObject } from "../../core/kube/kube.ts";
-import type { Signal } from "../../core/ports/signals.ts";
+import type { Signalled } from "../../core/ports/signals.ts";
 import type { Named } from "./named.ts";
 
 export interface Facts {
@@ -34,11 +34,6 @@ export interface HelmRelease {
 export interface Neighbour {
   readonly named: Named;
   readonly isWell: boolean;
-}
-
-/** What an outside system says, and which one. */
-export interface Signalled extends Signal {
-  readonly source: string;
 }
 
 /** The last lines of a container, of its run before the last restart where it has one. */

@@ -1,6 +1,7 @@
 // Objects of one cluster by name, as facts, findings and evidence point to them.
-import { textAt } from "../../core/json/json.ts";
+
 import { kept } from "../../core/async/kept.ts";
+import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 
 export interface Named {

@@ -1,6 +1,7 @@
 // The facts with an index: what belongs to what, and what was said about it.
-import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+
 import { kept } from "../../core/async/kept.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { selectorMatches } from "../../kubernetes/selector.ts";
 import { isAwaited, waitingInit } from "./awaited.ts";

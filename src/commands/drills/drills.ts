@@ -1,10 +1,12 @@
 // `drills`: those that run, and the results of the last ones.
+
+import { bold, message, type Piece, time } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import { isOngoing } from "../../core/records/incident.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { isOngoing } from "../../core/records/incident.ts";
-import { bold, message, type Piece, time } from "../../core/messages/message.ts";
 import { drillParts } from "../../features/incidents/model/drill-words.ts";
-import { headline, notice, roomSpan } from "../../features/incidents/model/words.ts";
+import { headline, roomSpan } from "../../features/incidents/model/words.ts";
 
 const shownMost = 10;
 

@@ -1,15 +1,15 @@
 // `drill start`: a real fault for a limited time, and an incident to practise on.
 
-import { defineChange } from "../../core/verbs/action.ts";
-import { drillVerb } from "../../core/records/drill.ts";
+import { spoken } from "../../changes/drafts/change.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
-import { durationText, durationWord, flagOf, readDuration, said, target, wordOf } from "../../core/verbs/params.ts";
+import { drillVerb } from "../../core/records/drill.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { durationText, durationWord, flagOf, readDuration, said, target, wordOf } from "../../core/verbs/params.ts";
 import { patchScales } from "../cluster/rights/access.ts";
-import { scalable } from "../cluster/workloads/workloads.ts";
 import { scale } from "../cluster/scale.ts";
-import { spoken } from "../../changes/drafts/change.ts";
+import { scalable } from "../cluster/workloads/workloads.ts";
 import { formatRunBy } from "../rollouts/argo/use-rollout.ts";
 
 const faults = [

@@ -1,11 +1,12 @@
 // `breakglass`: a waiting request runs without its missing approvals, once its id and target were typed into a form.
-import { defineOwn } from "../../core/verbs/action.ts";
-import { code, message } from "../../core/messages/message.ts";
-import { field, optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
-import { readRequestId } from "../../core/verbs/find-request.ts";
-import { reasonIn } from "../../core/verbs/reason.ts";
+
 import { untoldWords } from "../../changes/render/untold.ts";
+import { code, message } from "../../core/messages/message.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { readRequestId } from "../../core/verbs/find-request.ts";
+import { field, optionalRest, wordOf } from "../../core/verbs/params.ts";
+import { reasonIn } from "../../core/verbs/reason.ts";
 
 /** What a form may carry back with it: Slack's private_metadata holds 3,000 characters. */
 const carried = 500;

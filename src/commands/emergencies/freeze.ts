@@ -1,14 +1,15 @@
 // `freeze`: changes of a place are refused from now on until a given time, by anybody and in every surface.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { type FreezeScope, type SetFreeze, scopeWords } from "../../core/records/freezes.ts";
 import type { Json } from "../../core/json/json.ts";
-import { flag, flagOf, listFlagOf, rest } from "../../core/verbs/params.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
+import { type FreezeScope, type SetFreeze, scopeWords } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { momentText } from "../../core/time/zone.ts";
-import { draft } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { flag, flagOf, listFlagOf, rest } from "../../core/verbs/params.ts";
 import { readScope } from "./restrictions/freeze-scope.ts";
 import { readList, settleFreeze, wrongWindow } from "./restrictions/freeze-words.ts";
 

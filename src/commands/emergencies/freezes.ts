@@ -1,10 +1,11 @@
 // `freezes`: what is frozen now and next, by the configuration and by people, and until when.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, code, message, type Part, person, type Text, time } from "../../core/messages/message.ts";
-import { scope, type Target } from "../../core/verbs/params.ts";
 import type { FreezeTimes } from "../../core/ports/freezes.ts";
 import { momentText } from "../../core/time/zone.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { scope, type Target } from "../../core/verbs/params.ts";
 
 export const freezes = defineRead({
   name: "freezes",

@@ -1,8 +1,9 @@
 // `halt`: nothing is executed any more until `unhalt`; reads and votes go on. `halt agents` stops agents alone, their reads too.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
 import { haltWords } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { halts, onlyAgents } from "./restrictions/halted.ts";
 
 const ofAll = {

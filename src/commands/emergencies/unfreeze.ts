@@ -1,13 +1,14 @@
 // `unfreeze`: a freeze that somebody set ends before its time.
-import { defineChange } from "../../core/verbs/action.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
-import { frozenWords, type SetFreeze } from "../../core/records/freezes.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
 import type { Json } from "../../core/json/json.ts";
-import { nearest } from "../../core/text/nearest.ts";
-import { wordOf } from "../../core/verbs/params.ts";
+import { frozenWords, type SetFreeze } from "../../core/records/freezes.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft } from "../../changes/drafts/change.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 
 interface Facts {
   readonly found: SetFreeze | null;

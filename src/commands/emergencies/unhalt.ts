@@ -1,8 +1,9 @@
 // `unhalt`: execution goes on after a `halt`; `unhalt agents` after `halt agents`. Neither ends the other halt.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
 import { type Halt, type HaltSetting, haltWords } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
-import { draft } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { halts, onlyAgents } from "./restrictions/halted.ts";
 
 const ofAll = {

@@ -1,17 +1,17 @@
 // `apps`: which Argo CD and Flux apps are in sync, and why the others are not.
 
-import { defineRead } from "../../core/verbs/action.ts";
 import { type AppRow, appResources, mostApps } from "../../core/kube/app.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { message } from "../../core/messages/message.ts";
-import { scope } from "../../core/verbs/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { scope } from "../../core/verbs/params.ts";
 import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
-import { readChildren } from "./apps/children.ts";
 import { sourceWords } from "../../kubernetes/live/owners.ts";
+import { readChildren } from "./apps/children.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
 import { readWindows } from "./apps/windows.ts";
 

@@ -1,13 +1,13 @@
 // `owner`: who manages an object, and where to change it.
 
-import { defineRead } from "../../core/verbs/action.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type Locator } from "../../core/kube/kube.ts";
 import { bold, message, type Part } from "../../core/messages/message.ts";
-import { target } from "../../core/verbs/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { type Claim, claimsOf, controllerOf, helmReleaseOf } from "../../kubernetes/gitops/claims.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";

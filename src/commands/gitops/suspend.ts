@@ -1,11 +1,11 @@
 // `suspend`: an app stops syncing by itself, until a time at which the bot switches that on again.
 
-import { defineChange } from "../../core/verbs/action.ts";
-import { fullName } from "../../core/kube/kube.ts";
-import { durationText, flagOf, said } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { isSyncing } from "../../kubernetes/gitops/app.ts";
 import { draft } from "../../changes/drafts/change.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { durationText, flagOf, said } from "../../core/verbs/params.ts";
+import { isSyncing } from "../../kubernetes/gitops/app.ts";
 import {
   appParam,
   appPatch,

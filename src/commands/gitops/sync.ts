@@ -1,13 +1,13 @@
 // `sync`: asks Argo CD or Flux to deploy now, and follows that very sync to its end.
 
-import { defineChange } from "../../core/verbs/action.ts";
+import { draft } from "../../changes/drafts/change.ts";
 import { appKinds } from "../../core/kube/app.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { flag, flagOf, said } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { flag, flagOf, said } from "../../core/verbs/params.ts";
 import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
-import { draft } from "../../changes/drafts/change.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import {
   appParam,

@@ -1,10 +1,10 @@
 // `unsuspend`: an app syncs by itself again. That deploys its source, so it is a change like any other.
 
-import { defineChange } from "../../core/verbs/action.ts";
+import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
-import { draft } from "../../changes/drafts/change.ts";
 import {
   appParam,
   appPatch,

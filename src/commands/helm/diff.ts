@@ -1,10 +1,11 @@
 // `helm diff`: what differs between two revisions, in values, objects and hooks.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
 import type { Helm, ReleaseContent } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 import { readRevision, releaseParams, revisionOf } from "./releases/release.ts";

@@ -1,12 +1,12 @@
 // `helm history`: every stored revision of a release.
 
-import { defineRead } from "../../core/verbs/action.ts";
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { riskParts } from "../../changes/render/request.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 import { age } from "../../kubernetes/age.ts";
-import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { riskParts } from "../../changes/render/request.ts";
 import { problemOf } from "./releases/bad-revisions.ts";
 import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./releases/reading.ts";
 import { releaseParams } from "./releases/release.ts";

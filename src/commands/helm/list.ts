@@ -1,9 +1,9 @@
 // `helm list`: the newest revision of each release.
 
-import { defineRead } from "../../core/verbs/action.ts";
 import { message, type Part } from "../../core/messages/message.ts";
-import { onOff } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { onOff } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/place.ts";
 import { readNeeds, summariesOf, whyNoSecrets } from "./releases/reading.ts";

@@ -1,11 +1,11 @@
 // `helm rollback`: a release back to the manifests and values of an earlier revision.
 
-import { defineChange } from "../../core/verbs/action.ts";
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { problemOf } from "./releases/bad-revisions.ts";
 import { findChangeable, helmAccess, planRelease } from "./releases/plan.ts";
 import { readRevision, releaseParams, revisionOf } from "./releases/release.ts";

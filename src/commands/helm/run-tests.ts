@@ -1,7 +1,8 @@
 // `helm test`: runs the test hooks of a release. They create objects, so it is a change.
-import { defineChange } from "../../core/verbs/action.ts";
+
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { findChangeable, helmAccess, planRelease, whyNotDeployed } from "./releases/plan.ts";
 import { releaseParams } from "./releases/release.ts";
 

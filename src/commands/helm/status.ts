@@ -1,13 +1,14 @@
 // `helm status`: the newest revision of a release, and whether its workloads are ready.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
-import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
+import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { refOf } from "./releases/objects.ts";
 import { whyFlux, whyPending } from "./releases/obstacles.ts";
 import { findReadable, looksAtRelease, readNeeds } from "./releases/reading.ts";

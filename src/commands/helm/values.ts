@@ -1,9 +1,9 @@
 // `helm values`: the values of a revision, without their secrets.
 
+import { ownTurn } from "../../core/async/turns.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, optionalWordOf } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { ownTurn } from "../../core/async/turns.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";

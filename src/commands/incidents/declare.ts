@@ -1,16 +1,17 @@
 // `incident`: declares one. Only its title is asked for.
 
-import { defineOwn } from "../../core/verbs/action.ts";
-import { escapedText } from "../../core/verbs/command-text.ts";
-import { incidentIdPattern } from "../../core/records/incident.ts";
 import { bold } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import { incidentIdPattern } from "../../core/records/incident.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
 import type { ArgsOf } from "../../core/verbs/params.ts";
 import { flag, flagOf, onOff } from "../../core/verbs/params.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
 import { titleMost } from "../../features/incidents/model/open.ts";
-import { commandButton, headline, joinButton, notice, roomSpan } from "../../features/incidents/model/words.ts";
+import { commandButton, headline, joinButton, roomSpan } from "../../features/incidents/model/words.ts";
 import { prose, proseField, readSeverity, textField } from "./params.ts";
 
 const params = {

@@ -1,16 +1,18 @@
 // `followup`: adds one, marks it as done, hands it over, postpones it, or asks for its ticket.
 
-import { type Asking, defineOwn } from "../../core/verbs/action.ts";
-import type { FollowUpId, PlacedFollowUp } from "../../core/records/follow-up.ts";
 import type { Message } from "../../core/messages/message.ts";
-import { flag, flagOf, optionalWord, optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { type PersonRef, refOf } from "../../core/person.ts";
-import type { FollowUpAct } from "../../features/incidents/model/follow-ups-port.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import type { FollowUpId } from "../../core/records/follow-up.ts";
+import type { PlacedFollowUp } from "../../core/records/follow-up-listing.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { flag, flagOf, optionalWord, optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
 import { dueText, readDue } from "../../features/incidents/model/follow-ups/dates.ts";
 import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/words.ts";
-import { notice } from "../../features/incidents/model/words.ts";
+import type { FollowUpAct } from "../../features/incidents/model/follow-ups-port.ts";
 import { incidentParam, prose, proseField, textField } from "./params.ts";
 import { readMention } from "./role.ts";
 

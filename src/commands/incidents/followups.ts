@@ -1,13 +1,13 @@
 // `followups`: yours, all open ones, or those of an incident.
 
+import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
+import { plainText } from "../../core/messages/plain-text.ts";
+import { readIncidentId } from "../../core/records/incident.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
-import { plainText } from "../../core/messages/plain-text.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/words.ts";
-import { readIncidentId } from "./params.ts";
 
 const shownMost = 15;
 

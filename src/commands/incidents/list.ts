@@ -1,8 +1,9 @@
 // `incidents`: the open ones, then how fast they were acknowledged and resolved.
-import { defineRead } from "../../core/verbs/action.ts";
-import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
+import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
 import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
 import { headline, incidentIcon, lengthText, roomSpan } from "../../features/incidents/model/words.ts";

@@ -1,10 +1,10 @@
 // `note` and `incident mark`: people's words for the timeline.
 
-import { defineOwn } from "../../core/verbs/action.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { wordOf } from "../../core/verbs/params.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import { confirmed, incidentParam, prose } from "./params.ts";
 
 const added = ({ id }: Incident): string => `It is in the timeline of ${id}.`;

@@ -1,22 +1,15 @@
 // Parameters that several verbs about incidents have.
 
-import type { Incident, Severity } from "../../core/records/incident.ts";
-import { incidentIdPattern, noteMost, severities } from "../../core/records/incident.ts";
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { FormField } from "../../core/ports/surface.ts";
+import type { Incident, Severity } from "../../core/records/incident.ts";
+import { incidentIdPattern, noteMost, readIncidentId, severities } from "../../core/records/incident.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { flagOf } from "../../core/verbs/params.ts";
-import type { FormField } from "../../core/ports/surface.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
-import { notice } from "../../features/incidents/model/words.ts";
-
-export function readIncidentId(text: string): string | Refusal {
-  const id = /^\d+$/.test(text) ? `inc-${text}` : text.toLowerCase().replace(/^#/, "");
-  return incidentIdPattern.test(id)
-    ? id
-    : refuse("bad-argument", `“${text}” is not the id of an incident.`, "Write it like inc-12.");
-}
 
 export const incidentParam: Param<string | undefined> = {
   ...flagOf({ usage: "ID", summary: "default: the channel's; the id alone may follow the verb" }, readIncidentId),

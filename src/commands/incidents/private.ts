@@ -1,6 +1,7 @@
 // `incident private`: hides an incident that began in public.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { confirmed, incidentParam } from "./params.ts";
 
 export const makePrivate = defineOwn({

@@ -1,10 +1,11 @@
 // `incident report`, with `versions`, `save` and `draft`.
-import { defineOwn, defineRead } from "../../core/verbs/action.ts";
+
 import { bold, code, message, time } from "../../core/messages/message.ts";
-import { document, flagOf, wholeNumber } from "../../core/verbs/params.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn, defineRead } from "../../core/verbs/action.ts";
+import { document, flagOf, wholeNumber } from "../../core/verbs/params.ts";
 import { originText, reportMessage } from "../../features/incidents/model/report/messages.ts";
-import { notice } from "../../features/incidents/model/words.ts";
 import { incidentParam, textField } from "./params.ts";
 
 const versionWords = { usage: "N", summary: "an earlier version; the newest by default", min: 1, max: 9_999 };

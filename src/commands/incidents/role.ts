@@ -1,13 +1,14 @@
 // `incident role` and `incident join`: who works on it.
 
-import { defineOwn } from "../../core/verbs/action.ts";
+import { notice } from "../../core/messages/notice.ts";
+import { refOf } from "../../core/person.ts";
 import type { IncidentRole } from "../../core/records/incident.ts";
 import { incidentRoles } from "../../core/records/incident.ts";
-import { optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
-import { refOf } from "../../core/person.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { notice, roomSpan } from "../../features/incidents/model/words.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
+import { roomSpan } from "../../features/incidents/model/words.ts";
 import { announced, incidentParam } from "./params.ts";
 
 function readRole(text: string): IncidentRole | Refusal {

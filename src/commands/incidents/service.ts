@@ -1,9 +1,9 @@
 // `incident service`: what commands in its channel are about.
 
-import { defineOwn } from "../../core/verbs/action.ts";
 import { serviceText } from "../../core/records/incident.ts";
-import { word } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { word } from "../../core/verbs/params.ts";
 import { announced, incidentParam } from "./params.ts";
 
 export const setService = defineOwn({

@@ -1,9 +1,9 @@
 // `incident severity`. It can relax approvals, so a button only opens the form.
 
-import { defineOwn } from "../../core/verbs/action.ts";
 import { severities } from "../../core/records/incident.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { headline } from "../../features/incidents/model/words.ts";
 import { announced, incidentParam, readSeverity, textField } from "./params.ts";
 

@@ -1,6 +1,7 @@
 // `incident show`: the summary, anywhere.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { isRefusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 import { summaryMessage } from "../../features/incidents/model/summary.ts";
 import { roomSpan } from "../../features/incidents/model/words.ts";
 import { incidentParam } from "./params.ts";

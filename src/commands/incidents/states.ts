@@ -1,8 +1,9 @@
 // `incident mitigate`, `resolve`, `reopen` and `merge`.
 
+import { readIncidentId } from "../../core/records/incident.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { said, wordOf } from "../../core/verbs/params.ts";
-import { announced, incidentParam, prose, readIncidentId } from "./params.ts";
+import { announced, incidentParam, prose } from "./params.ts";
 
 const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, example: string) =>
   defineOwn({

@@ -1,12 +1,12 @@
 // `incident timeline`: the newest entries for a phone, and all of them as a file.
 
-import { defineRead } from "../../core/verbs/action.ts";
-import type { TimelineEntry } from "../../core/records/incident.ts";
 import type { Part } from "../../core/messages/message.ts";
 import { bold, code, message } from "../../core/messages/message.ts";
-import { oneLine } from "../../core/text/one-line.ts";
+import type { TimelineEntry } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { momentText } from "../../core/time/zone.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 import { entryText, headline, zonedText } from "../../features/incidents/model/words.ts";
 import { incidentParam } from "./params.ts";
 

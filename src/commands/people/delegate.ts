@@ -1,11 +1,12 @@
 // `delegate`: somebody stands in for me in my groups for a while, for countersigning and nothing else.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { bold, code, message, person, time } from "../../core/messages/message.ts";
-import { readDuration, rest, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { readPerson } from "../../features/access/model/grantee.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { readDuration, rest, wordOf } from "../../core/verbs/params.ts";
 import { reasonAfter } from "../../core/verbs/reason.ts";
+import { readPerson } from "../../features/access/model/grantee.ts";
 
 export const delegate = defineOwn({
   name: "delegate",

@@ -1,7 +1,9 @@
 // `delegations`: who stands in for whom now, one's own first.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import { delegationPart } from "../../changes/render/delegation.ts";
+import { code, message } from "../../core/messages/message.ts";
 import type { Delegation } from "../../core/records/delegation.ts";
-import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
 
 export const delegations = defineRead({
   name: "delegations",
@@ -33,19 +35,3 @@ export const delegations = defineRead({
     ]);
   },
 });
-
-/** Names in plain words: nobody is notified by being listed. */
-export function delegationPart({ id, from, to, groups, until, reason }: Delegation): Piece {
-  return {
-    kind: "text",
-    icon: "info",
-    text: [
-      bold(to.name),
-      ` can approve for ${from.name} in ${groups.join(", ")} until `,
-      time(until),
-      `: “${reason}” (`,
-      code(id),
-      ")",
-    ],
-  };
-}

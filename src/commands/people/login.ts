@@ -1,8 +1,9 @@
 // `login`: a link to sign in with, so that it is known which human this Slack account is.
-import { defineOwn } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { code, message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 
 export const login = defineOwn({
   name: "login",

@@ -1,7 +1,8 @@
 // `logout`: ends the link of one's own Slack account.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 
 export const logout = defineOwn({
   name: "logout",

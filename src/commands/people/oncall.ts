@@ -1,9 +1,10 @@
 // `oncall`: who is on shift now, until when, and who is next.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { bold, message, type Part, person, type Text, time } from "../../core/messages/message.ts";
-import { optionalWord } from "../../core/verbs/params.ts";
 import type { OnShift, Shift } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { optionalWord } from "../../core/verbs/params.ts";
 
 interface Known {
   readonly schedule: string;

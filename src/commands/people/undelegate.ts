@@ -1,9 +1,10 @@
 // `undelegate`: a delegation ends before its time.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { type DelegationId, parseDelegationId } from "../../core/ids.ts";
 import { code, message } from "../../core/messages/message.ts";
-import { wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 
 export const undelegate = defineOwn({
   name: "undelegate",

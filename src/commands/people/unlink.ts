@@ -1,8 +1,9 @@
 // `unlink`: an admin ends somebody's link, such as that of an account which is gone or was taken over.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { code, message, person } from "../../core/messages/message.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 
 export const unlink = defineOwn({
   name: "unlink",

@@ -1,9 +1,10 @@
 // `whoami`: who the bot takes you for, how sure it is, and where each of your groups comes from.
-import { defineRead } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { code, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { GroupStanding, IdentityStanding } from "../../core/ports/identity.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 
 const knownBy: Readonly<Record<Person["assurance"], string>> = {
   none: "your Slack account",

@@ -1,7 +1,8 @@
 // `quality`: the last result, the score and the trend of each dataset, and what is in quarantine.
+
+import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { datasetKinds } from "../../features/quality/model/dataset.ts";
 import { findDatasets } from "../../features/quality/model/find.ts";
 import { render } from "../../features/quality/model/render.ts";

@@ -1,13 +1,20 @@
 // `quarantine`: a dataset's gate closes, and the CronJobs that read it are suspended.
-import { type Asking, defineChange } from "../../core/verbs/action.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { listAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { type Consumed, consumerLabel, readConsumers } from "../../features/quality/model/consumers.ts";
-import { datasetTarget, isQuarantined, quarantinedAnnotation, readDataset, shortName } from "../../features/quality/model/dataset.ts";
+import {
+  datasetTarget,
+  isQuarantined,
+  quarantinedAnnotation,
+  readDataset,
+  shortName,
+} from "../../features/quality/model/dataset.ts";
 import {
   type Edit,
   editsDraft,
@@ -19,6 +26,7 @@ import {
   listText,
   patchCronJobs,
 } from "../../features/quality/model/holds.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
 
 export const quarantine = defineChange({
   name: "quarantine",

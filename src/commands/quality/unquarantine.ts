@@ -1,11 +1,17 @@
 // `unquarantine`: a dataset is released, and what its quarantine alone holds runs again.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
-import { readLive } from "../../kubernetes/live/live.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { readConsumers, readHeld } from "../../features/quality/model/consumers.ts";
-import { annotationOf, datasetTarget, isQuarantined, quarantinedAnnotation, shortName } from "../../features/quality/model/dataset.ts";
+import {
+  annotationOf,
+  datasetTarget,
+  isQuarantined,
+  quarantinedAnnotation,
+  shortName,
+} from "../../features/quality/model/dataset.ts";
 import {
   type Edit,
   editsDraft,
@@ -15,6 +21,7 @@ import {
   listText,
   patchCronJobs,
 } from "../../features/quality/model/holds.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
 
 export const unquarantine = defineChange({
   name: "unquarantine",

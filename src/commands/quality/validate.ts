@@ -1,12 +1,13 @@
 // `validate`: one validation now, made as its schedule would make it. It is done only if its result has passed.
-import { defineChange } from "../../core/verbs/action.ts";
-import { objectChanges } from "../../core/records/plan.ts";
-import { isRefusal } from "../../core/refusal.ts";
+
 import { spoken } from "../../changes/drafts/change.ts";
 import { jobDraft } from "../../changes/drafts/job-from.ts";
-import { creationFrom, readOrigin } from "../../kubernetes/live/made-from.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { datasetTarget, formatOf } from "../../features/quality/model/dataset.ts";
 import { whyHeld } from "../../features/quality/model/holds.ts";
+import { creationFrom, readOrigin } from "../../kubernetes/live/made-from.ts";
 
 export const validate = defineChange({
   name: "validate",

@@ -1,13 +1,14 @@
 // `query clusters`: size, load and queue of each Trino or Presto cluster, and whether it is too small.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import { scope, type Target } from "../../core/verbs/params.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { type EngineServer, enginesIn } from "../../core/ports/query-engine.ts";
 import type { Systems } from "../../core/ports/systems.ts";
+import { type EngineServer, enginesIn } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { scalable } from "../cluster/workloads/workloads.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { scope, type Target } from "../../core/verbs/params.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { scalable } from "../cluster/workloads/workloads.ts";
 import { loadFor, runsOn } from "./workers/engine.ts";
 import { type QueryCluster, render } from "./workers/render.ts";
 

@@ -1,18 +1,19 @@
 // `resize`: the change of `scale`, with what it will cost and what it does to the queries that run there.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { spoken } from "../../changes/drafts/change.ts";
+import { costLines } from "../../core/config/prices.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
-import { said } from "../../core/verbs/params.ts";
-import { enginesIn } from "../../core/ports/query-engine.ts";
-import { costLines } from "../../core/config/prices.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
-import { counted } from "../cluster/pages/related.ts";
+import { enginesIn } from "../../core/ports/systems.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { said } from "../../core/verbs/params.ts";
+import { isRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
-import { spoken } from "../../changes/drafts/change.ts";
-import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { isRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 import { useRollout } from "../rollouts/argo/use-rollout.ts";
 import { costOf } from "./workers/cost.ts";
 import { loadFor, queriesText, runsOn, type Seen } from "./workers/engine.ts";

@@ -1,14 +1,14 @@
 // `audit`: what people asked, approved and did, a sentence each; `audit verify` checks the whole record.
 
-import { defineRead } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { code, type Message, message, type Piece, time } from "../../core/messages/message.ts";
-import { flagOf, optionalRest, readDuration, wholeNumber } from "../../core/verbs/params.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditRow } from "../../core/ports/requests.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
+import { flagOf, optionalRest, readDuration, wholeNumber } from "../../core/verbs/params.ts";
 
 const sinceWords = { usage: "DURATION", summary: "how far back, for example 2h or 30d" };
 const untilWords = { usage: "DURATION", summary: "only what is older, for example 7d" };

@@ -1,11 +1,11 @@
 // `approvals`: what waits for countersigning, and what waits for this person first.
 
-import { defineRead } from "../../core/verbs/action.ts";
-import { code, message, type Part, type Piece, type Text, time } from "../../core/messages/message.ts";
-import { onOff } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { openStates, type Request } from "../../core/records/request.ts";
 import { askerText, saidText, stateOf } from "../../changes/render/request.ts";
+import { code, message, type Part, type Piece, type Text, time } from "../../core/messages/message.ts";
+import { openStates, type Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { onOff } from "../../core/verbs/params.ts";
 
 /** Of how many open requests it is looked up whose turn it is. */
 const most = 100;

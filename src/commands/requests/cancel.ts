@@ -1,9 +1,10 @@
 // `cancel`: a request is taken back before it starts, or its result is no longer watched.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { code, message, person } from "../../core/messages/message.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
+import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
 const words = { usage: "REQUEST", summary: "the request's id, such as r-4k7m2qx" };

@@ -1,10 +1,11 @@
 // `policy apply`: the file's policy comes into force, countersigned under the one before it.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
 import { shortDigest } from "../../core/json/digest.ts";
 import { differingSections, startParts } from "../../core/policy/policy-sections.ts";
 import type { PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { draft } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 
 interface Facts {
   readonly inForce: PolicyInForce;

@@ -1,11 +1,12 @@
 // `policy`: which policy is in force, since when, and whether the file holds another one.
-import { defineRead } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { shortDigest } from "../../core/json/digest.ts";
 import { code, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { differingSections } from "../../core/policy/policy-sections.ts";
 import type { PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 
 interface Facts {
   readonly inForce: PolicyInForce;

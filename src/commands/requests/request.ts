@@ -1,14 +1,5 @@
 // `request`: one request in full: plan, votes, what is missing, its end.
-import { defineRead } from "../../core/verbs/action.ts";
-import type { Review } from "../../core/records/break-glass.ts";
-import { sentence as commands } from "../../core/verbs/command-text.ts";
-import { bold, message, type Part } from "../../core/messages/message.ts";
-import { wordOf } from "../../core/verbs/params.ts";
-import type { Standing } from "../../core/ports/requests.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/records/request.ts";
-import { reviewParts } from "../access/reviews.ts";
-import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
+
 import {
   deadlineText,
   diffAttachment,
@@ -21,6 +12,16 @@ import {
   stepParts,
   voteParts,
 } from "../../changes/render/request.ts";
+import { bold, message, type Part } from "../../core/messages/message.ts";
+import type { Standing } from "../../core/ports/requests.ts";
+import type { Review } from "../../core/records/break-glass.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
+import { wordOf } from "../../core/verbs/params.ts";
+import { reviewParts } from "../access/reviews.ts";
 
 interface Facts {
   readonly found: Request;

@@ -1,14 +1,15 @@
 // `why`: why a request needs what it needs, or ended as it did.
+
+import { eligibleParts, riskParts, voteParts } from "../../changes/render/request.ts";
+import { code, message, type Part } from "../../core/messages/message.ts";
+import type { Standing } from "../../core/ports/requests.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { code, message, type Part } from "../../core/messages/message.ts";
-import { wordOf } from "../../core/verbs/params.ts";
-import type { Standing } from "../../core/ports/requests.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/records/request.ts";
-import { visible } from "../../core/text/visible.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
-import { eligibleParts, riskParts, voteParts } from "../../changes/render/request.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 
 const words = { usage: "REQUEST", summary: "the request's id" };
 

@@ -1,12 +1,19 @@
 // `abort`: all traffic of a Rollout goes back to its stable revision.
-import { defineChange } from "../../core/verbs/action.ts";
-import { typedName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
-import { refuse } from "../../core/refusal.ts";
-import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+
+import {
+  goalOf,
+  olderVerb,
+  patchRolloutStatus,
+  seeState,
+  whyNotAsApproved,
+} from "../../changes/drafts/argo-rollout.ts";
 import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import { refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
+import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { goalOf, olderVerb, patchRolloutStatus, seeState, whyNotAsApproved } from "../../changes/drafts/argo-rollout.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 
 export const abort = defineChange({

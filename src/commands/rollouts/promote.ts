@@ -1,19 +1,5 @@
 // `promote`: a Rollout goes past its current step, or past all of them.
-import { defineChange } from "../../core/verbs/action.ts";
-import { at, type JsonObject, textAt } from "../../core/json/json.ts";
-import { typedName } from "../../core/kube/kube.ts";
-import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
-import {
-  analysisLines,
-  type RolloutState,
-  rolloutState,
-  standingWords,
-  stepWords,
-} from "../../kubernetes/argo-rollout.ts";
-import { imagesOf } from "../../kubernetes/history.ts";
-import { shortImage } from "../../kubernetes/images.ts";
-import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+
 import {
   goalOf,
   movedOn,
@@ -24,6 +10,21 @@ import {
   whyPaused,
   whyUnseen,
 } from "../../changes/drafts/argo-rollout.ts";
+import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { at, type JsonObject, textAt } from "../../core/json/json.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
+import {
+  analysisLines,
+  type RolloutState,
+  rolloutState,
+  standingWords,
+  stepWords,
+} from "../../kubernetes/argo-rollout.ts";
+import { imagesOf } from "../../kubernetes/history.ts";
+import { shortImage } from "../../kubernetes/images.ts";
 import { oneRollout, type Rollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 function onlyAt(what: string) {

@@ -1,10 +1,5 @@
 // `retry`: an aborted Rollout starts again at its first step.
-import { defineChange } from "../../core/verbs/action.ts";
-import { typedName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
-import { refuse } from "../../core/refusal.ts";
-import { rolloutState } from "../../kubernetes/argo-rollout.ts";
-import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+
 import {
   goalOf,
   olderVerb,
@@ -14,6 +9,12 @@ import {
   whyPaused,
   whyUnseen,
 } from "../../changes/drafts/argo-rollout.ts";
+import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { typedName } from "../../core/kube/kube.ts";
+import { refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
+import { rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 export const retry = defineChange({

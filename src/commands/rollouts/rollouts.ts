@@ -1,7 +1,8 @@
 // `rollouts`: the step, weight and analyses of each Rollout.
+
+import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { clusterIn, scope } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";

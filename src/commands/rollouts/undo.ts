@@ -1,22 +1,31 @@
 // `undo`: a Rollout gets the pod template of an earlier revision, as in pkg/kubectl-argo-rollouts/cmd/undo/undo.go.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import {
+  goalOf,
+  olderVerb,
+  patchRollouts,
+  seeState,
+  whyNotAsApproved,
+  whyPaused,
+  whyUnseen,
+} from "../../changes/drafts/argo-rollout.ts";
+import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { draft, jsonPatch, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
-import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
-import type { ObjectChange } from "../../core/records/plan.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { undoTarget } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
+import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";
-import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { templateFacts } from "../cluster/workloads/template-facts.ts";
-import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, jsonPatch, patchOf, spoken } from "../../changes/drafts/change.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
-import { goalOf, olderVerb, patchRollouts, seeState, whyNotAsApproved, whyPaused, whyUnseen } from "../../changes/drafts/argo-rollout.ts";
-import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 const revision = {
   usage: "REVISION",

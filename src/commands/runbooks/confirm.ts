@@ -1,9 +1,10 @@
 // `confirm`: answers a run's question, or takes over a cleanup that is refused for its requester.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { message } from "../../core/messages/message.ts";
-import { flagOf, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { flagOf, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
 
 const stepWords = { usage: "N", summary: "only if it waits at this step", min: 1, max: 10_000 };

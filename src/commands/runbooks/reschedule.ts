@@ -1,12 +1,13 @@
 // `reschedule`: a schedule at other times, for longer, or with today's runbook. The old one acts until the new one is approved.
 
-import { defineChange } from "../../core/verbs/action.ts";
-import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import type { Rehearsed } from "../../core/ports/procedures.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
+import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { noSuchSchedule, scheduleWords, whyNoPlace } from "../../features/runbooks/model/chosen.ts";
-import { rehearsedRepeat, repeatFlags, scheduleDraft, whenWords } from "./schedules/repeat.ts";
+import type { Rehearsed } from "../../features/runbooks/model/port.ts";
+import { repeatFlags } from "./schedules/flags.ts";
+import { rehearsedRepeat, scheduleDraft, whenWords } from "./schedules/repeat.ts";
 
 export const reschedule = defineChange({
   name: "reschedule",

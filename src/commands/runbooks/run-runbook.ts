@@ -1,21 +1,22 @@
 // `run NAME key=value`: a runbook, approved once for all its steps.
 
-import { defineChange } from "../../core/verbs/action.ts";
-import { optionalRest, word } from "../../core/verbs/params.ts";
-import type { Rehearsed } from "../../core/ports/procedures.ts";
+import { draft } from "../../changes/drafts/change.ts";
 import type { FormField } from "../../core/ports/surface.ts";
+import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter } from "../../core/runbooks/runbook.ts";
-import { draft } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { optionalRest, word } from "../../core/verbs/params.ts";
 import { chosenRunbook, pairsIn, runbookNamed, whyNoPlace } from "../../features/runbooks/model/chosen.ts";
+import type { Rehearsed } from "../../features/runbooks/model/port.ts";
 import { parameterWords } from "./runbooks.ts";
 
 /** The run has its own deadlines, and goes on when its request no longer follows it. */
 const followedForMs = 7 * 86_400_000;
 
 export const runRunbook = defineChange({
-  name: "run runbook",
+  name: runRunbookVerb,
   intent: "run runbook",
   usableBy: ["agents", "schedules"],
   stops: false,

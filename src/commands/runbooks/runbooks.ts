@@ -1,12 +1,12 @@
 // `runbooks`: the team's procedures, or one with its parameters.
 
-import { defineRead } from "../../core/verbs/action.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import { code, message } from "../../core/messages/message.ts";
-import { optionalWord } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter, Runbook } from "../../core/runbooks/runbook.ts";
 import { visible } from "../../core/text/visible.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { optionalWord } from "../../core/verbs/params.ts";
 import { runbookNamed } from "../../features/runbooks/model/chosen.ts";
 
 export const listRunbooks = defineRead({

@@ -1,12 +1,12 @@
 // `runs`: the newest runs, those of one schedule, or one with all its steps and their output.
 
-import { defineRead } from "../../core/verbs/action.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { message } from "../../core/messages/message.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
-import type { Refusal } from "../../core/refusal.ts";
 import type { Run, StepResult } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { noSuchRun, readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
 import { resultLine, runLine, runMessage } from "../../features/runbooks/model/run-message.ts";
 

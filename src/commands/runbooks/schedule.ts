@@ -1,9 +1,10 @@
 // `schedule`: a command or a runbook at set times, approved once until an end date.
 
+import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { rest, word } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { rehearsedRepeat, repeatFlags, scheduleDraft, whenWords } from "./schedules/repeat.ts";
+import { repeatFlags } from "./schedules/flags.ts";
+import { rehearsedRepeat, scheduleDraft, whenWords } from "./schedules/repeat.ts";
 
 export const schedule = defineChange({
   name: "schedule",

@@ -1,17 +1,17 @@
 // `schedules`: what the bot repeats, the next one first, each with its next five times.
 
 import { repeatText } from "../../changes/procedure.ts";
-import { defineRead } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import { bold, code, message, person } from "../../core/messages/message.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { visible } from "../../core/text/visible.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { noSuchSchedule, scheduleWords } from "../../features/runbooks/model/chosen.ts";
-import { nextFive } from "./schedules/repeat.ts";
 import { runLine } from "../../features/runbooks/model/run-message.ts";
+import { nextFive } from "./schedules/repeat.ts";
 
 const shown = 15;
 

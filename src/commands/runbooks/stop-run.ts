@@ -1,9 +1,10 @@
 // `stop run`: no further step begins, and what was done is undone where the runbook says how.
-import { defineOwn } from "../../core/verbs/action.ts";
+
 import { message } from "../../core/messages/message.ts";
-import { wordOf } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { needsTakeover } from "../../core/records/run.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import { readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
 
 export const stopTheRun = defineOwn({

@@ -1,11 +1,12 @@
 // `unschedule`: an approval is taken back, at once and also during a halt.
+
+import { message } from "../../core/messages/message.ts";
+import { isActive } from "../../core/records/run.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { message } from "../../core/messages/message.ts";
-import { wordOf } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { isActive } from "../../core/records/run.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import { scheduleWords } from "../../features/runbooks/model/chosen.ts";
 
 export const unschedule = defineOwn({

@@ -1,8 +1,9 @@
 // `certificates`: what expires when, the most urgent first.
-import { defineRead } from "../../core/verbs/action.ts";
-import type { Problem } from "../../core/verbs/check.ts";
+
 import { fullName } from "../../core/kube/kube.ts";
 import { message, type Piece } from "../../core/messages/message.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
 import { shortName, titleOf } from "../checks/findings/mends.ts";

@@ -1,8 +1,10 @@
 // `refresh`: makes External Secrets read the store now, by the annotation that its manual names.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { boundTo, draft, mergePatch, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import {
   deletionWarnings,
   externalSecretKind,
@@ -10,7 +12,6 @@ import {
   whyNeverRefreshed,
 } from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
-import { boundTo, draft, mergePatch, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { newValuesIn } from "./values/new-values.ts";
 

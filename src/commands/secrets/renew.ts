@@ -1,12 +1,13 @@
 // `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and follows it until it is ready.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { boundTo, draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
 import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
-import { boundTo, draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { newValuesIn } from "./values/new-values.ts";
 import { privateKeyFacts } from "./values/private-key.ts";

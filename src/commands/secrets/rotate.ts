@@ -1,12 +1,13 @@
 // `rotate`: one approval for refreshing a Secret, restarting what uses it, and verifying that nothing keeps the old value.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
-import { target } from "../../core/verbs/params.ts";
-import type { Rehearsed } from "../../core/ports/procedures.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target } from "../../core/verbs/params.ts";
+import type { Rehearsed } from "../../features/runbooks/model/port.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { kindsAround, rotationOf } from "./values/rotation.ts";
 

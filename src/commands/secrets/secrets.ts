@@ -1,9 +1,10 @@
 // `secrets`: names, ages and the state of External Secrets, and of one Secret who uses it. Never a value.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
-import { onOff, scope } from "../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { onOff, scope } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { gone } from "../../kubernetes/live/live.ts";
 import { oneSecret, readUsers, type User, whyNotVerified } from "./values/one-secret.ts";

@@ -1,16 +1,17 @@
 // `spark executors`: the executors of a run, and how those ended whose pods are gone.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import { spoken } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
 import { message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { containersOf } from "../diagnose/containers.ts";
-import { executorExit } from "../diagnose/spark/exits.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { listerOf } from "../../kubernetes/live/list.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
 import { appLabel, executorsOf, exitWords, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { listerOf } from "../../kubernetes/live/list.ts";
-import { spoken } from "../../changes/drafts/change.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
+import { containersOf } from "../diagnose/containers.ts";
+import { executorExit } from "../diagnose/spark/exits.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
 import { executorStates, small } from "./applications/words.ts";
 

@@ -1,13 +1,15 @@
 // `spark kill`: an application that has not ended is deleted with its pods. Of a schedule, the runs that have not ended are.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
 import { pathOf, typedName } from "../../core/kube/kube.ts";
-import { type ObjectChange, objectChanges } from "../../core/records/plan.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 import { hasEnded, isSchedule } from "../../kubernetes/spark/application.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
 import { asDelete, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
 import { readRuns, sparkTarget } from "./applications/read.ts";
 

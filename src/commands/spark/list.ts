@@ -1,13 +1,14 @@
 // `spark list`: applications and schedules, those that fail first.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../core/kube/kube.ts";
 import { bold, type Message, message, type Piece } from "../../core/messages/message.ts";
-import { clusterIn, durationText, place } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { applications, hasEnded, isSchedule, newestFirst, schedules } from "../../kubernetes/spark/application.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { clusterIn, durationText, place } from "../../core/verbs/params.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+import { applications, hasEnded, isSchedule, newestFirst, schedules } from "../../kubernetes/spark/application.ts";
 import { executorStates, iconOf, isFailing, ranMs, shownState, small } from "./applications/words.ts";
 
 type Found = Pick<Listed, "items" | "gaps">;

@@ -1,13 +1,14 @@
 // `spark logs`: `logs` of an application's driver, or of one of its executors.
-import { defineRead } from "../../core/verbs/action.ts";
+
 import { exactName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
-import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
 import type { Person } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
+import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { driverOf, executorsOf, stateOf } from "../../kubernetes/spark/application.ts";
 import { logs } from "../cluster/logs.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { seeState } from "./applications/plan.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
 

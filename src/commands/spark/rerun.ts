@@ -1,10 +1,14 @@
 // `spark rerun`: an application runs again, perhaps with other sizes; a schedule gets a run now.
-import { type Asking, defineChange } from "../../core/verbs/action.ts";
+
+import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../../changes/drafts/change.ts";
+import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, labelsOf, typedName } from "../../core/kube/kube.ts";
 import { type Draft, objectChanges } from "../../core/records/plan.ts";
-import type { Prices } from "../../core/config/prices.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import {
   hasEnded,
@@ -15,8 +19,6 @@ import {
   submissionOf,
 } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../../changes/drafts/change.ts";
-import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { costOf } from "./applications/cost.ts";
 import { asApply, asDelete, goalOf, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";

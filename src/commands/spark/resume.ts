@@ -1,11 +1,12 @@
 // `spark resume`: a suspended application starts a new run; a schedule starts runs again.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { boundTo, draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
-import { momentAt } from "../diagnose/times.ts";
-import { hasEnded, isSchedule, isSuspended, stateOf, submissionOf } from "../../kubernetes/spark/application.ts";
-import { boundTo, draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
+import { hasEnded, isSchedule, isSuspended, stateOf, submissionOf } from "../../kubernetes/spark/application.ts";
+import { momentAt } from "../diagnose/times.ts";
 import { asApply, goalOf, notAcknowledged, ownersOf, patchBoth, seeState } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 

@@ -1,19 +1,20 @@
 // `spark size`: what a run requests, how that comes about, and what to change.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import { spoken } from "../../changes/drafts/change.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { runsOf } from "../diagnose/spark/runs.ts";
-import { troubleOf } from "../diagnose/spark/trouble.ts";
-import { worldOf } from "../diagnose/world.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
 import { adviceFor, executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import { runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../kubernetes/spark/memory.ts";
 import { type PodSize, type RunSize, sizeOf } from "../../kubernetes/spark/size.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { asPolicyLets } from "../diagnose/gather/without-logs.ts";
-import { spoken } from "../../changes/drafts/change.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { runsOf } from "../diagnose/spark/runs.ts";
+import { troubleOf } from "../diagnose/spark/trouble.ts";
+import { worldOf } from "../diagnose/world.ts";
 import { hourlyCost } from "./applications/cost.ts";
 import { sparkTarget } from "./applications/read.ts";
 import { button, line, small } from "./applications/words.ts";

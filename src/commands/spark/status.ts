@@ -1,13 +1,12 @@
 // `spark status`: the state of one application or schedule, and what its run costs.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import { spoken } from "../../changes/drafts/change.ts";
+import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { type Button, message, type Part, time } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
-import type { Prices } from "../../core/config/prices.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { brief } from "../diagnose/brief.ts";
-import { reasonIn } from "../diagnose/log-reason.ts";
-import { momentAt } from "../diagnose/times.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
 import {
   driverOf,
@@ -19,7 +18,9 @@ import {
   runSpecOf,
 } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
-import { spoken } from "../../changes/drafts/change.ts";
+import { brief } from "../diagnose/brief.ts";
+import { reasonIn } from "../diagnose/log-reason.ts";
+import { momentAt } from "../diagnose/times.ts";
 import { costOf, hourlyCost } from "./applications/cost.ts";
 import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
 import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./applications/words.ts";

@@ -1,11 +1,21 @@
 // `spark suspend`: an application's pods are deleted until it is resumed; a schedule starts no more runs.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
-import { hasEnded, isSchedule, isSuspended, stateOf } from "../../kubernetes/spark/application.ts";
-import { draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
+import { defineChange } from "../../core/verbs/action.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { asApply, asDelete, goalOf, notAcknowledged, ownersOf, patchBoth, seeState, workIsLost } from "./applications/plan.ts";
+import { hasEnded, isSchedule, isSuspended, stateOf } from "../../kubernetes/spark/application.ts";
+import {
+  asApply,
+  asDelete,
+  goalOf,
+  notAcknowledged,
+  ownersOf,
+  patchBoth,
+  seeState,
+  workIsLost,
+} from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 
 export const sparkSuspend = defineChange({

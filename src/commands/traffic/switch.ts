@@ -1,16 +1,17 @@
 // `switch`: blue-green by one label of a Service's selector.
-import { defineChange } from "../../core/verbs/action.ts";
+
+import { draft, spoken } from "../../changes/drafts/change.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
-import { target, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { isReady } from "../diagnose/release.ts";
-import { selectorText } from "../../kubernetes/selector.ts";
-import { endpointsIn } from "../cluster/pages/endpoints.ts";
-import { counted } from "../cluster/pages/related.ts";
-import { draft, spoken } from "../../changes/drafts/change.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { counted } from "../../core/text/plural.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { target, wordOf } from "../../core/verbs/params.ts";
+import { endpointsIn } from "../../kubernetes/endpoints.ts";
 import { podsWith, slicesOf } from "../../kubernetes/live/behind.ts";
+import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
+import { selectorText } from "../../kubernetes/selector.ts";
+import { isReady } from "../diagnose/release.ts";
 import { routingChange, whyControlled } from "./routing/routing-change.ts";
 
 function readLabel(text: string): { readonly key: string; readonly value: string } | Refusal {

@@ -1,16 +1,17 @@
 // `traffic`: routes, the share of each backend, and the state of mutual TLS.
-import { defineRead } from "../../core/verbs/action.ts";
+
+import { spoken } from "../../changes/drafts/change.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
-import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { backendsIn, percentOf, routeKinds, rulesIn, whyNotAccepted } from "../../kubernetes/routes.ts";
+import { counted } from "../../core/text/plural.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
-import { counted } from "../cluster/pages/related.ts";
-import { spoken } from "../../changes/drafts/change.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
+import { backendsIn, percentOf, routeKinds, rulesIn, whyNotAccepted } from "../../kubernetes/routes.ts";
 import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
 const rowsMost = 50;

@@ -1,13 +1,14 @@
 // `versions`: what runs in which version where, differences first.
+
+import { notRead } from "../../changes/render/gaps.ts";
+import { message, type Part } from "../../core/messages/message.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
-import { message, type Part } from "../../core/messages/message.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { type ComparedVersions, compareVersions } from "../../kubernetes/versions.ts";
-import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
-import { notRead } from "../../changes/render/gaps.ts";
 import { readVersions } from "../../features/upgrades/model/read-versions.ts";
+import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
+import { type ComparedVersions, compareVersions } from "../../kubernetes/versions.ts";
 
 export const versions = defineRead({
   name: "versions",

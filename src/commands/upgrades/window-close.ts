@@ -1,8 +1,9 @@
 // `window close`: an upgrade window ends early. That ends a freeze, so the rules on `unfreeze` hold too.
-import { defineChange } from "../../core/verbs/action.ts";
+
 import { windowPlaceWords } from "../../core/records/freezes.ts";
-import { word } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { word } from "../../core/verbs/params.ts";
 import { unfreeze } from "../emergencies/unfreeze.ts";
 
 export const closeWindow = defineChange({

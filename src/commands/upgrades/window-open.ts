@@ -1,14 +1,16 @@
 // `window open`: an upgrade window, which is a freeze of everything but its own place.
-import { defineChange, type Said, type Typed } from "../../core/verbs/action.ts";
+
+import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { windowPlaceWords } from "../../core/records/freezes.ts";
-import { readMoment } from "../../core/time/moment.ts";
-import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { People } from "../../core/ports/people.ts";
+import { windowPlaceWords } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { readMoment } from "../../core/time/moment.ts";
+import { defineChange, type Said } from "../../core/verbs/action.ts";
+import type { Typed } from "../../core/verbs/context.ts";
+import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
 import { readScope } from "../emergencies/restrictions/freeze-scope.ts";
-import { draft } from "../../changes/drafts/change.ts";
 
 const example = "window open production/shop for 2h because of the database upgrade";
 const dayMs = 86_400_000;

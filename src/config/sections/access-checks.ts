@@ -1,10 +1,11 @@
 // What no definition can say of `access`: roles that nobody could ever have, or that would not end in time.
-import { credentials, leastGrantMs, leastTokenMs, type RoleConfig } from "../../core/records/access.ts";
+
 import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
 import type { Config } from "../../core/config/config.ts";
+import type { Problem } from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type RightsRule, streamsIn } from "../../core/kube/rights.ts";
-import type { Problem } from "../../core/config/settings.ts";
+import { credentials, leastGrantMs, leastTokenMs, type RoleConfig } from "../../core/records/access.ts";
 import { exactlyOne, keysIn, unlessText, within } from "../checks.ts";
 import { suggestion, unknown, unlessKnown } from "../suggestion.ts";
 

@@ -1,9 +1,9 @@
 // `access.targets`: systems besides Kubernetes in which people get temporary memberships.
 
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
-import type { JsonObject } from "../../core/json/json.ts";
 import { lastingClaim as claim } from "../../core/config/lasting-claim.ts";
 import * as s from "../../core/config/settings.ts";
+import type { JsonObject } from "../../core/json/json.ts";
 import { exactlyOne, ownNames, unlessText } from "../checks.ts";
 import { allowPrivateNetwork, tokenEnv } from "../kinds.ts";
 

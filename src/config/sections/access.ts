@@ -1,8 +1,9 @@
 // `access`: temporary access, and the roles that people can request.
-import type { AccessConfig, Credential, RoleConfig } from "../../core/records/access.ts";
+
 import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
-import type { RightsRule } from "../../core/kube/rights.ts";
 import * as s from "../../core/config/settings.ts";
+import type { RightsRule } from "../../core/kube/rights.ts";
+import type { AccessConfig, Credential, RoleConfig } from "../../core/records/access.ts";
 import { ownNames } from "../checks.ts";
 import { groups, name } from "../kinds.ts";
 import { targetConfigs, targets } from "./access-targets.ts";

@@ -1,8 +1,9 @@
 // `approvals` of a rule: who must approve, how surely they are known, and when.
+
+import * as s from "../../core/config/settings.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { type Need, type Policy, pings, type Requirement } from "../../core/policy/policy.ts";
-import * as s from "../../core/config/settings.ts";
 import { exactlyOne } from "../checks.ts";
 import { assurance, channels, groups, memberSchema, reason, weekly, weeklyWindow } from "../kinds.ts";
 import { problemsIn } from "../written.ts";

@@ -1,7 +1,8 @@
 // `breakglass`: who can run what without its missing approvals, and who reviews it.
-import type { BreakGlass } from "../../core/records/break-glass.ts";
-import type { RiskKind } from "../../core/policy/risk.ts";
+
 import * as s from "../../core/config/settings.ts";
+import type { RiskKind } from "../../core/policy/risk.ts";
+import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { assurance, channels, group, groups, reason } from "../kinds.ts";
 import { type Around, matchOf, planCondition } from "./conditions.ts";
 

@@ -1,8 +1,8 @@
 // `clusters`: where changes happen, and what people are called there.
 import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
-import * as s from "../../core/config/settings.ts";
 import { keysIn, ownNames, unless, unlessText, within } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 

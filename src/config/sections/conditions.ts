@@ -1,12 +1,13 @@
 // What a rule asks: who, what, where and when.
 
+import * as s from "../../core/config/settings.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Calendar, Question } from "../../core/policy/policy.ts";
+import type { RiskKind } from "../../core/policy/risk.ts";
 import { ciResults } from "../../core/records/ci.ts";
 import type { Severity } from "../../core/records/incident.ts";
 import { severities } from "../../core/records/incident.ts";
-import type { Calendar, Match, Question } from "../../core/policy/policy.ts";
 import { datasetPattern, gateResults } from "../../core/records/quality.ts";
-import type { RiskKind } from "../../core/policy/risk.ts";
-import * as s from "../../core/config/settings.ts";
 import { verbNamed } from "../../core/verbs/verb-words.ts";
 import { assurance, groups, weekly, weeklyWindow } from "../kinds.ts";
 

@@ -1,9 +1,10 @@
 // `groups`: who belongs together.
-import { circlesOf } from "../../core/policy/groups.ts";
+
+import * as s from "../../core/config/settings.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
+import { circlesOf } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
-import * as s from "../../core/config/settings.ts";
 import { keysIn, listed, ownNames } from "../checks.ts";
 import { group, groups as groupNames, memberSchema, name } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";

@@ -1,7 +1,7 @@
 // `identity`: how people sign in.
 import { type IdentityConfig, signingAlgorithms } from "../../core/config/config.ts";
-import { at, type Json, textAt } from "../../core/json/json.ts";
 import * as s from "../../core/config/settings.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
 import { unless } from "../checks.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https?://[^ ?#]+$", maxLength: 500 });

@@ -2,9 +2,9 @@
 
 import { clusterLabelKeys } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
-import { severities } from "../../core/records/incident.ts";
-import { listAt, textAt } from "../../core/json/json.ts";
 import * as s from "../../core/config/settings.ts";
+import { listAt, textAt } from "../../core/json/json.ts";
+import { severities } from "../../core/records/incident.ts";
 import { ownNames, within } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";

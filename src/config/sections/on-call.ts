@@ -1,8 +1,8 @@
 // `onCall`: who is asked first when something waits for approval.
 import type { Config, OnCallConfig, RotationConfig, ScheduleConfig } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { subjectIn } from "../../core/person.ts";
-import * as s from "../../core/config/settings.ts";
 import { endsLater, exactlyOne, ownNames } from "../checks.ts";
 import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } from "../kinds.ts";
 

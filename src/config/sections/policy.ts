@@ -1,10 +1,11 @@
 // `policy`: who may do what, and whose approval it needs.
-import type { AgentsConfig } from "../../core/records/agent.ts";
+
+import * as s from "../../core/config/settings.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Assurance } from "../../core/person.ts";
 import type { Calendar, Freeze, GroupConfig, Policy, Rule } from "../../core/policy/policy.ts";
-import * as s from "../../core/config/settings.ts";
+import type { AgentsConfig } from "../../core/records/agent.ts";
 import { endsLater, exactlyOne, isRealDay } from "../checks.ts";
 import { day, daySchema, moment, name, weekly, weeklyWindow, zone } from "../kinds.ts";
 import { type AroundApprovals, approvals, requirementOf } from "./approvals.ts";

@@ -1,7 +1,7 @@
 // `prices`: what an hour of requested resources costs.
 import type { Config } from "../../core/config/config.ts";
-import { mapAt } from "../../core/json/json.ts";
 import * as s from "../../core/config/settings.ts";
+import { mapAt } from "../../core/json/json.ts";
 
 const price = s.kind<number>({ type: "number", minimum: 0, maximum: 1_000_000 });
 

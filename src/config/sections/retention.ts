@@ -1,7 +1,7 @@
 // `retention`: when old requests and log entries are deleted, and which times are too short to be safe.
 import type { Config, RetentionConfig } from "../../core/config/config.ts";
-import { textAt } from "../../core/json/json.ts";
 import * as s from "../../core/config/settings.ts";
+import { textAt } from "../../core/json/json.ts";
 
 export const retention = s.object(
   "When old data is deleted. Default: never. The audit log stays verifiable (docs/security/audit-log.md). Changes of this section need approval.",

@@ -1,8 +1,8 @@
 // `incidents.tracker`: where follow-ups become tickets.
-import { at, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
-import { trackerKinds } from "../../core/ports/tracker.ts";
 
 import * as s from "../../core/config/settings.ts";
+import { trackerKinds } from "../../core/config/tracker.ts";
+import { at, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https?://[^ @?#]{1,300}$" });
 

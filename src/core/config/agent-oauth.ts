@@ -1,5 +1,4 @@
 // How agents' access tokens look at the company's provider, and the addresses that follow from the configuration.
-import type { AgentScope } from "../records/agent.ts";
 
 export interface AgentOAuth {
   /** Absent: that of `identity.provider`. Either way its subjects are those that people's links name. */
@@ -37,3 +36,7 @@ export interface LoginMetadata {
   /** As they are asked for. */
   readonly scopes: Readonly<Record<AgentScope, string>>;
 }
+
+export const agentScopes = ["read", "propose"] as const;
+
+export type AgentScope = (typeof agentScopes)[number];

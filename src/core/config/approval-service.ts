@@ -1,9 +1,9 @@
 // The section `approval-service` of the configuration: who may call, how much, and where answers may go.
 import { at, type Json, listAt, textAt } from "../json/json.ts";
-import { readDuration } from "../verbs/params.ts";
 import type { ServiceSettings } from "../ports/statements.ts";
-import * as s from "./settings.ts";
 import { approvalService } from "../records/statement.ts";
+import { readDuration } from "../verbs/params.ts";
+import * as s from "./settings.ts";
 
 const matching = (pattern: string, example: string) => s.kind<string>({ type: "string", pattern, examples: [example] });
 const address = (example: string) => matching("^https?://[^ @?#]{1,300}$", example);

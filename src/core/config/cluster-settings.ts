@@ -1,6 +1,7 @@
 // The keys `clusterLabel` and `clusterAliases`, which outside systems and the alert webhook share.
-import { type ClusterScope, defaultLabel } from "./cluster-scope.ts";
+
 import { mapAt } from "../json/json.ts";
+import { type ClusterScope, defaultLabel } from "./cluster-scope.ts";
 import * as s from "./settings.ts";
 
 /** Enough for an ARN. Zipkin's queries can't quote a space or an equals sign. */

@@ -1,14 +1,14 @@
 // The configuration, checked and typed: what the one YAML file says.
 
-import type { AccessConfig } from "../records/access.ts";
-import type { AgentsConfig } from "../records/agent.ts";
 import type { ClusterName } from "../ids.ts";
-import type { IncidentsConfig } from "../records/incident.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { Policy } from "../policy/policy.ts";
 import type { JobLimits } from "../ports/jobs.ts";
-import type { Prices } from "./prices.ts";
+import type { AccessConfig } from "../records/access.ts";
+import type { AgentsConfig } from "../records/agent.ts";
+import type { IncidentsConfig } from "../records/incident.ts";
 import type { Runbook } from "../runbooks/runbook.ts";
+import type { Prices } from "./prices.ts";
 
 export interface Config {
   readonly clusters: readonly ClusterConfig[];

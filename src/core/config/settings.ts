@@ -1,7 +1,7 @@
 // Settings, defined once: a definition is a JSON Schema that also knows the type and the defaults of what it lets through.
 import type { Json, JsonObject } from "../json/json.ts";
-import { readDuration } from "../verbs/params.ts";
 import { isRefusal } from "../refusal.ts";
+import { readDuration } from "../verbs/params.ts";
 
 /** A part of a JSON Schema (2020-12), as far as it is used here. */
 export interface Schema {

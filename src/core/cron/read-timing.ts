@@ -1,6 +1,7 @@
 // The times of a schedule as people type them: always one meaning in one zone, or a refusal that names the place.
-import { nearest } from "../text/nearest.ts";
+
 import { isRefusal, type Refusal } from "../refusal.ts";
+import { nearest } from "../text/nearest.ts";
 import type { Timing } from "../time/timing.ts";
 import { isZone, shownAt } from "../time/zone.ts";
 import { readClock, readStarts } from "./read-starts.ts";

@@ -1,4 +1,6 @@
 // Reads JSON of many megabytes in slices, so that Slack and health checks are answered in between.
+
+import { ownTurn } from "../async/turns.ts";
 import type { Json } from "./json.ts";
 import {
   chars,
@@ -10,7 +12,6 @@ import {
   type Reviver,
   readJson,
 } from "./read-json.ts";
-import { ownTurn } from "../async/turns.ts";
 
 interface Options {
   readonly reviver?: Reviver | undefined;

@@ -1,6 +1,7 @@
 // Which rights a call takes, as the API server's own authorization asks for them.
+
+import type { Access } from "./access.ts";
 import type { Call } from "./kube.ts";
-import type { Access } from "../ports/clusters.ts";
 
 const verbs = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" } as const;
 

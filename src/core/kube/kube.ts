@@ -1,7 +1,8 @@
 // Kubernetes words shared by all: kinds, references to objects, calls that change them.
-import { isBuiltInGroup } from "../policy/built-in-groups.ts";
+
 import type { ClusterName } from "../ids.ts";
 import { type Json, type JsonObject, mapAt } from "../json/json.ts";
+import { isBuiltInGroup } from "../policy/built-in-groups.ts";
 
 /** A kind as a cluster's discovery serves it. */
 export interface Kind {

@@ -1,6 +1,6 @@
 // Rights as Kubernetes' RBAC writes them down: rules, what they come to one by one, and which of them open streams.
 import { isJsonObject, type Json, type JsonObject, listAt } from "../json/json.ts";
-import type { Access } from "../ports/clusters.ts";
+import type { Access } from "./access.ts";
 
 /** One rule of a Role or ClusterRole, in the cluster's own words (rbac.authorization.k8s.io/v1, PolicyRule). */
 export interface RightsRule {

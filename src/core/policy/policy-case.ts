@@ -1,7 +1,7 @@
 // A test of a policy: what is asked, and what it must say.
 
-import type { Severity } from "../records/incident.ts";
 import type { Assurance } from "../person.ts";
+import type { Severity } from "../records/incident.ts";
 import type { Place, Question } from "./policy.ts";
 
 export interface PolicyCase {

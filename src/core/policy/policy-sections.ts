@@ -1,9 +1,9 @@
 // Which sections of the countersigned parts of the file differ, for people who are to read a change of them.
 
-import { pipelineSystem } from "../records/ci.ts";
 import { canonicalJson } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
 import { at, listAt } from "../json/json.ts";
+import { pipelineSystem } from "../records/ci.ts";
 import { approvalService } from "../records/statement.ts";
 
 /** `["identity", "policy"]`: by name. */

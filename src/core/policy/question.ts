@@ -1,9 +1,10 @@
 // What the policy is asked: who does what, and where.
+
+import type { Person } from "../person.ts";
 import type { CiResult, Commit } from "../records/ci.ts";
-import type { GroupName } from "../ids.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
-import type { Assurance, Person } from "../person.ts";
 import type { GateResult } from "../records/quality.ts";
+import type { Asker } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";
 
 /** What is being decided: everything a rule may look at, and nothing else. */
@@ -65,24 +66,6 @@ export interface StepQuestion
   readonly step: string;
   /** Of a schedule: when it first comes. Freezes are looked at only then. */
   readonly at?: number;
-}
-
-export interface Asker {
-  readonly userId: string;
-  readonly groups: readonly GroupName[];
-  readonly assurance: Assurance;
-  /** `issuer#sub` of the sign-in; absent or null for who is not linked. */
-  readonly subject?: string | null;
-  /** Names of the schedules they are on shift of; absent where that is not known: what restricts then matches. */
-  readonly onCall?: readonly string[];
-  /** Schedules of which it is not known whether they are on shift of them, beside those of `onCall`. */
-  readonly unknownSchedules?: readonly string[];
-  /** Groups of which it is not known whether they are in: what lets does not match, what restricts does. */
-  readonly unknownGroups?: readonly GroupName[];
-  /** Those of `groups` that are known too weakly for the top tiers. */
-  readonly weakGroups?: readonly GroupName[];
-  /** The client id of the agent that asks for them; absent where they ask themselves. */
-  readonly agent?: string;
 }
 
 export function askerOf(person: Person): Asker {

@@ -1,11 +1,13 @@
 // What the MCP server asks of dispatch. Nothing here approves or executes, and nothing throws: a fault is the refusal `internal`.
-import type { Agent, AgentScope } from "../records/agent.ts";
-import type { Digest } from "../json/digest.ts";
+
+import type { AgentScope } from "../config/agent-oauth.ts";
 import type { RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
 import type { Message } from "../messages/message.ts";
 import type { Subject } from "../person.ts";
-import type { Refusal } from "../refusal.ts";
+import type { Agent } from "../records/agent.ts";
 import type { RequestState } from "../records/request.ts";
+import type { Refusal } from "../refusal.ts";
 
 /** What a checked access token says. */
 export interface Bearer {

@@ -1,10 +1,11 @@
 // What the verbs of break-glass ask for: an offer to confirm, the use itself, and its review.
-import type { Review } from "../records/break-glass.ts";
+
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
 import type { Person } from "../person.ts";
-import type { Refusal } from "../refusal.ts";
+import type { Review } from "../records/break-glass.ts";
 import type { Request } from "../records/request.ts";
+import type { Refusal } from "../refusal.ts";
 
 export interface Offer {
   readonly request: Request;

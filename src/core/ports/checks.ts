@@ -1,9 +1,10 @@
 // What routine checks ask of the bot itself, on behalf of one reader.
-import type { SystemPlace, Typed } from "../verbs/action.ts";
-import type { CheckMemory } from "../records/check-memory.ts";
+
 import type { KubeObject, ObjectRef } from "../kube/kube.ts";
-import type { Target } from "../verbs/params.ts";
 import type { RiskFact } from "../policy/risk.ts";
+import type { CheckMemory } from "../records/check-memory.ts";
+import type { SystemPlace, Typed } from "../verbs/context.ts";
+import type { Target } from "../verbs/params.ts";
 
 export interface Checks {
   /** Null where the policy would let the reader type this read about these places. Else a sentence that names no object. */

@@ -1,7 +1,9 @@
 // What the bot asks of Kubernetes clusters: finding, reading, previewing, writing, watching.
-import type { AppRow } from "../kube/app.ts";
+
 import type { ClusterName } from "../ids.ts";
 import type { Json } from "../json/json.ts";
+import type { Access, ClusterNames } from "../kube/access.ts";
+import type { AppRow } from "../kube/app.ts";
 import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
 import type { FollowedGoal } from "../records/plan.ts";
@@ -224,24 +226,9 @@ export interface Usage {
   readonly memoryBytes: number;
 }
 
-export interface Access {
-  readonly verb: string;
-  readonly group: string;
-  readonly resource: string;
-  readonly subresource?: string;
-  readonly namespace: string | null;
-  readonly name?: string;
-}
-
 export interface Allowed {
   readonly allowed: boolean;
   readonly reason: string;
-}
-
-/** What somebody is called in a cluster: a user name and groups, as its authorizer sees them. */
-export interface ClusterNames {
-  readonly user: string;
-  readonly groups: readonly string[];
 }
 
 export interface TokenWanted {

@@ -1,7 +1,8 @@
 // Lending one's own groups for a while, as the verbs do it.
-import type { Delegation } from "../records/delegation.ts";
+
 import type { DelegationId, GroupName } from "../ids.ts";
 import type { Person } from "../person.ts";
+import type { Delegation } from "../records/delegation.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface Lend {

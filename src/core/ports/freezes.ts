@@ -1,8 +1,9 @@
 // What verbs may ask about freezes: those that people set, and all of them with their times.
-import type { FreezesSeen, SetFreeze } from "../records/freezes.ts";
-import type { Target } from "../verbs/params.ts";
+
 import type { Person } from "../person.ts";
+import type { FreezesSeen, SetFreeze } from "../records/freezes.ts";
 import type { Refusal } from "../refusal.ts";
+import type { Target } from "../verbs/params.ts";
 
 /** The freezes that people set, read from the store when asked. Throws when the store does not answer. */
 export type FreezesNow = () => Promise<FreezesSeen>;

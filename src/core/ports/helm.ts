@@ -1,8 +1,8 @@
 // The Helm releases of one cluster, with the caller's rights. Only `render` and `run` need the `helm` program.
 
-import type { NumberTypes, ReleaseChange, ReleaseName, SetValues } from "../records/helm.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { KubeObject } from "../kube/kube.ts";
+import type { NumberTypes, ReleaseChange, ReleaseName, SetValues } from "../records/helm.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Manifests } from "./manifests.ts";
 

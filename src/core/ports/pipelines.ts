@@ -1,8 +1,7 @@
 // A CI system as dispatch uses it: results for the policy, and deployments that wait for approval.
-import { type CiCondition, type CiResult, type Commit, pipelineSystem, type TriggeredBy } from "../records/ci.ts";
+import type { CiCondition, CiResult, Commit, TriggeredBy } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sent } from "./effects.ts";
-import type { Systems } from "./systems.ts";
 
 export interface Pipelines {
   /** Asked of the system each time. null: it can't be known, or the repository is not configured here. */
@@ -10,6 +9,9 @@ export interface Pipelines {
   /** null where no environment is protected. */
   readonly gate: Gate | null;
 }
+
+export const deploymentName = ({ run, repository, environment }: WaitingDeployment): string =>
+  `run ${run} of ${repository} to ${environment}`;
 
 export interface Gate {
   readonly repositories: readonly string[];
@@ -40,12 +42,3 @@ export interface WaitingDeployment {
 export interface NamedGate extends Gate {
   readonly instance: string;
 }
-
-export function gatesIn(systems: Systems): readonly NamedGate[] {
-  return systems
-    .instances(pipelineSystem)
-    .flatMap(({ name, pipelines }) => (pipelines?.gate ? [{ ...pipelines.gate, instance: name }] : []));
-}
-
-export const deploymentName = ({ run, repository, environment }: WaitingDeployment): string =>
-  `run ${run} of ${repository} to ${environment}`;

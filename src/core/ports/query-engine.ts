@@ -1,6 +1,5 @@
 // A query engine whose workers run in a cluster, as the verbs on its size ask it. No query's text passes here.
 import type { Refusal } from "../refusal.ts";
-import type { SystemInstance, Systems } from "./systems.ts";
 
 export const queryEngineSystem = "query-engine";
 
@@ -29,16 +28,4 @@ export interface QueryEngine {
   readonly acceptableWaitMs: number;
   /** Answers or refuses within seconds. */
   load(): Promise<Load | Refusal>;
-}
-
-export interface EngineServer extends Pick<SystemInstance, "name"> {
-  /** In which its workers run. */
-  readonly cluster: string;
-  readonly engine: QueryEngine;
-}
-
-export function enginesIn(systems: Pick<Systems, "instances">): readonly EngineServer[] {
-  return systems
-    .instances(queryEngineSystem)
-    .flatMap(({ name, clusters: [cluster], engine }) => (engine && cluster ? [{ name, cluster, engine }] : []));
 }

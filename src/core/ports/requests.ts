@@ -1,15 +1,15 @@
 // What verbs may ask about requests, policy and record.
 
-import type { Asking } from "../verbs/action.ts";
-import type { AuditRecord } from "../records/audit.ts";
-import type { Halt, HaltSetting } from "../records/halt.ts";
 import type { RequestId } from "../ids.ts";
 import type { Text } from "../messages/message.ts";
-import type { Target } from "../verbs/params.ts";
 import type { Person } from "../person.ts";
 import type { Decision, Question, Requirement } from "../policy/policy.ts";
-import type { Refusal } from "../refusal.ts";
+import type { AuditRecord } from "../records/audit.ts";
+import type { Halt, HaltSetting } from "../records/halt.ts";
 import type { Request } from "../records/request.ts";
+import type { Refusal } from "../refusal.ts";
+import type { Asking } from "../verbs/context.ts";
+import type { Target } from "../verbs/params.ts";
 import type { PrunedRequest } from "./pruning.ts";
 import type { RequestFilter } from "./store.ts";
 

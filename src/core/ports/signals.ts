@@ -1,7 +1,8 @@
 // What an outside system knows of a place in a cluster: alerts that fire, requests that fail. It helps to tell what is wrong there.
-import type { FiredAlert, SentAlert } from "../records/alert.ts";
+
 import type { ClusterScope } from "../config/cluster-scope.ts";
 import type { Picture } from "../messages/picture.ts";
+import type { FiredAlert, SentAlert } from "../records/alert.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface SignalPlace {
@@ -48,4 +49,9 @@ export interface AlertSource {
 export interface Signals {
   readonly source?: AlertSource;
   about(place: SignalPlace): Promise<readonly Signal[] | Refusal>;
+}
+
+/** What an outside system says, and which one. */
+export interface Signalled extends Signal {
+  readonly source: string;
 }

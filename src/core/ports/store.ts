@@ -1,12 +1,12 @@
 // The one truth: requests, audit log, outbox, jobs, locks and settings, changed in durable transactions.
 
+import type { DelegationId, HumanId, RequestId } from "../ids.ts";
+import type { Json } from "../json/json.ts";
 import type { Grant, GrantState } from "../records/access.ts";
 import type { AuditEvent, AuditFilter, AuditRecord } from "../records/audit.ts";
 import type { Review, ReviewState } from "../records/break-glass.ts";
 import type { CheckMemory } from "../records/check-memory.ts";
 import type { Delegation } from "../records/delegation.ts";
-import type { DelegationId, HumanId, RequestId } from "../ids.ts";
-import type { Json } from "../json/json.ts";
 import type { OutboxMessage, OutboxRow, SentMessage } from "../records/outbox.ts";
 import type { PlannedSetting } from "../records/plan.ts";
 import type { QualityHistory } from "../records/quality.ts";

@@ -1,33 +1,36 @@
 // Jobs as the store keeps them: what is to be done when, and in whose hands it is.
 import type { RequestId } from "../ids.ts";
 
-export type JobKind =
-  | "execute"
-  | "expire"
-  | "remind"
-  | "recover"
-  | "follow-up"
-  | "duplicates"
-  | "look-over"
-  | "digest"
-  | "grant-warn"
-  | "grant-end"
-  | "timed"
-  | "stop-sync"
-  | "freeze-over"
-  | "window"
-  | "campaign"
-  | "review"
-  | "tell"
-  | "mark"
-  | "deployments"
-  | "callback"
-  | "report"
-  | "run"
-  | "schedule"
-  | "incident"
-  | "check-alerts"
-  | "prune";
+export const allJobKinds = [
+  "execute",
+  "expire",
+  "remind",
+  "recover",
+  "follow-up",
+  "duplicates",
+  "look-over",
+  "digest",
+  "grant-warn",
+  "grant-end",
+  "timed",
+  "stop-sync",
+  "freeze-over",
+  "window",
+  "campaign",
+  "review",
+  "tell",
+  "mark",
+  "deployments",
+  "callback",
+  "report",
+  "run",
+  "schedule",
+  "incident",
+  "check-alerts",
+  "prune",
+] as const;
+
+export type JobKind = (typeof allJobKinds)[number];
 
 export interface Job {
   /** e.g. `remind:r-4k7m2qx:1` */

@@ -1,9 +1,9 @@
 // What a surface (Slack, the CLI) asks of dispatch; dispatch implements it, surfaces only translate.
 
-import type { Proposing } from "../records/agent.ts";
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
 import type { SlackAccount } from "../person.ts";
+import type { Proposing } from "../records/agent.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ChatMessage, RoomListener } from "./rooms.ts";
 

@@ -1,12 +1,13 @@
 // The outside systems that the configuration names, as verbs of theirs use them.
 
 import type { ClusterScope } from "../config/cluster-scope.ts";
+import { pipelineSystem } from "../records/ci.ts";
 import type { ChangeMarks } from "./change-marks.ts";
 import type { Gauge } from "./gauge.ts";
 import type { LogSearch } from "./log-search.ts";
 import type { Pages } from "./pages.ts";
-import type { Pipelines } from "./pipelines.ts";
-import type { QueryEngine } from "./query-engine.ts";
+import type { NamedGate, Pipelines } from "./pipelines.ts";
+import { type QueryEngine, queryEngineSystem } from "./query-engine.ts";
 import type { Signals } from "./signals.ts";
 import type { TraceSearch } from "./trace-search.ts";
 import type { Tracker } from "./tracker.ts";
@@ -90,3 +91,21 @@ export const noSystems: Systems = {
   ...{ instances: () => [], logs: () => [], traces: () => [], gauges: () => [] },
   ...{ signals: () => [], pages: () => [], marks: () => [], tracker: () => null },
 };
+
+export interface EngineServer extends Pick<SystemInstance, "name"> {
+  /** In which its workers run. */
+  readonly cluster: string;
+  readonly engine: QueryEngine;
+}
+
+export function enginesIn(systems: Pick<Systems, "instances">): readonly EngineServer[] {
+  return systems
+    .instances(queryEngineSystem)
+    .flatMap(({ name, clusters: [cluster], engine }) => (engine && cluster ? [{ name, cluster, engine }] : []));
+}
+
+export function gatesIn(systems: Systems): readonly NamedGate[] {
+  return systems
+    .instances(pipelineSystem)
+    .flatMap(({ name, pipelines }) => (pipelines?.gate ? [{ ...pipelines.gate, instance: name }] : []));
+}

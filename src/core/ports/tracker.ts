@@ -1,26 +1,7 @@
 // An issue tracker, in which follow-ups become tickets.
 
 import type { FollowUp } from "../records/follow-up.ts";
-import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
-
-export const trackerKinds = ["github", "gitlab", "jira-cloud", "jira-data-center"] as const;
-
-export interface TrackerSettings {
-  readonly kind: (typeof trackerKinds)[number];
-  readonly project: string;
-  readonly labels: readonly string[];
-  readonly issueType?: string;
-  readonly fields?: JsonObject;
-  readonly page?: string;
-}
-
-export interface TrackerConfig extends TrackerSettings {
-  readonly url: string;
-  readonly tokenEnv?: string;
-  readonly caFile?: string;
-  readonly allowPrivateNetwork: boolean;
-}
 
 export type Ticket = NonNullable<FollowUp["ticket"]>;
 

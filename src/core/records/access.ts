@@ -1,12 +1,12 @@
 // Access for a time: the catalogue of roles, and the grants that were made of them.
 import type { AccessTargetConfig } from "../config/access-targets.ts";
 import type { GroupName, RequestId } from "../ids.ts";
+import type { Access, ClusterNames } from "../kube/access.ts";
 import type { ObjectRef } from "../kube/kube.ts";
+import type { RightsRule } from "../kube/rights.ts";
+import type { Thread } from "../messages/thread.ts";
 import type { PersonRef } from "../person.ts";
 import type { Member } from "../ports/access-targets.ts";
-import type { Access, ClusterNames } from "../ports/clusters.ts";
-import type { Thread } from "./request.ts";
-import type { RightsRule } from "../kube/rights.ts";
 
 /** How the holder of a cluster's role uses it: with their own credentials, or with a token made for it. */
 export const credentials = ["binding", "token"] as const;

@@ -13,9 +13,6 @@ export interface Agent {
 /** The built-in rule that asks for an approval where the policy's rules ask for none. No rule's name can have a colon. */
 export const agentsRule = "built-in:agents";
 
-export const agentScopes = ["read", "propose"] as const;
-export type AgentScope = (typeof agentScopes)[number];
-
 /** The verbs that agents read with. Each is a tool of the same name. */
 export const agentReads = [
   ...["status", "get", "describe", "logs", "events", "history", "changes", "diff", "metrics", "alerts", "diagnose"],

@@ -1,7 +1,7 @@
 // An alert of Prometheus, and what its usual labels and annotations say.
 import { type ClusterScope, clusterOfLabels, type UnknownCluster } from "../config/cluster-scope.ts";
-import { oneLine } from "../text/one-line.ts";
 import { redact } from "../secrets/secrets.ts";
+import { oneLine } from "../text/one-line.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,6 +1,7 @@
 // What the audit log records: events with stable codes, before their effect.
-import type { Digest } from "../json/digest.ts";
+
 import type { RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { Assurance, PersonRef } from "../person.ts";
 

@@ -1,8 +1,9 @@
 // Break-glass: who may run what without its missing approvals, one such use, and its review afterwards.
-import type { Digest } from "../json/digest.ts";
+
 import type { GroupName, HumanId, RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
 import type { Assurance, PersonRef } from "../person.ts";
-import type { Match, ReasonRule } from "../policy/policy.ts";
+import type { Match, ReasonRule } from "../policy/match.ts";
 import type { RiskKind } from "../policy/risk.ts";
 
 /** The permission, as the policy has it. It makes up for missing approvals and for nothing else: what a rule denies stays denied. */

@@ -1,7 +1,12 @@
 // A follow-up: work that is left over from an incident.
-
-import type { Incident } from "./incident.ts";
 import type { PersonRef } from "../person.ts";
+
+/** `inc-12.3` */
+export interface FollowUpId {
+  /** Absent: the channel's. */
+  readonly incident: string | undefined;
+  readonly number: number;
+}
 
 export interface FollowUp {
   /** Counts from 1 within its incident. Its timeline entry has the key `follow-up:NUMBER`. */
@@ -23,16 +28,4 @@ export interface Filing {
   /** Stored before the call. null: no call can have created a ticket. */
   readonly sent: { readonly at: number; readonly to: string } | null;
   readonly trouble: { readonly since: number; readonly says: string } | null;
-}
-
-/** `inc-12.3` */
-export interface FollowUpId {
-  /** Absent: the channel's. */
-  readonly incident: string | undefined;
-  readonly number: number;
-}
-
-export interface PlacedFollowUp {
-  readonly incident: Incident;
-  readonly followUp: FollowUp;
 }

@@ -1,8 +1,8 @@
 // A change of a Helm release: one run of the `helm` program, with all that it may touch.
 import type { JsonObject } from "../json/json.ts";
 import type { Locator } from "../kube/kube.ts";
-import type { PreviewedChange } from "./plan.ts";
 import type { Place } from "../policy/policy.ts";
+import type { PreviewedChange } from "./object-change.ts";
 
 export interface ReleaseName {
   readonly namespace: string;

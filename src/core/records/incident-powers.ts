@@ -1,6 +1,7 @@
 // What the policy knows of incidents, and what a request keeps of its answer.
+
+import type { Asker } from "../policy/requester.ts";
 import type { IncidentState, Service, Severity } from "./incident.ts";
-import type { Asker } from "../policy/policy.ts";
 
 export interface IncidentFacts {
   /** Ongoing, and no drills. Rules that restrict count these. */

@@ -1,6 +1,7 @@
 // The report of an incident: its versions, and what the incident remembers of them.
-import type { PersonRef } from "../person.ts";
+
 import type { Picture } from "../messages/picture.ts";
+import type { PersonRef } from "../person.ts";
 
 export const versionsMost = 100;
 /** Of a file that somebody hands in. */

@@ -1,14 +1,16 @@
 // An incident: what is stored of it, its timeline, and its settings.
 
-import type { FiredAlert } from "./alert.ts";
 import type { ClusterSettings } from "../config/cluster-settings.ts";
+import type { TrackerConfig } from "../config/tracker.ts";
+import type { RequestId } from "../ids.ts";
+import type { Picture } from "../messages/picture.ts";
+import type { PersonRef } from "../person.ts";
+import type { Refusal } from "../refusal.ts";
+import { refuse } from "../refusal.ts";
+import type { FiredAlert } from "./alert.ts";
 import type { Drill, DrillsConfig } from "./drill.ts";
 import type { FollowUp } from "./follow-up.ts";
-import type { RequestId } from "../ids.ts";
 import type { ReportState } from "./incident-report.ts";
-import type { PersonRef } from "../person.ts";
-import type { Picture } from "../messages/picture.ts";
-import type { TrackerConfig } from "../ports/tracker.ts";
 
 /** The worst first. */
 export const severities = ["P0", "P1", "P2", "P3"] as const;
@@ -194,4 +196,19 @@ export const isWorse = (one: Severity, than: Severity): boolean => severities.in
 /** As a target is typed. */
 export function serviceText({ cluster, namespace, name }: Service): string {
   return `${cluster}:${namespace === null ? "" : `${namespace}/`}${name ?? ""}`;
+}
+
+/** Where its messages go; null while Slack has not created the channel, and once that is archived. */
+export function channelOf({ room }: Incident): string | null {
+  return room.isArchived ? null : (room.channelId ?? room.fallback);
+}
+
+/** So many can be open at once. Each decision about duplicates reads all of them. */
+export const mostOngoing = 200;
+
+export function readIncidentId(text: string): string | Refusal {
+  const id = /^\d+$/.test(text) ? `inc-${text}` : text.toLowerCase().replace(/^#/, "");
+  return incidentIdPattern.test(id)
+    ? id
+    : refuse("bad-argument", `“${text}” is not the id of an incident.`, "Write it like inc-12.");
 }

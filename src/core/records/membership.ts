@@ -1,6 +1,7 @@
 // A membership in another system: one of the effects there, which files and digests name in words of its own.
-import type { HeldMembership } from "./access.ts";
+
 import { at, textAt } from "../json/json.ts";
+import type { HeldMembership } from "./access.ts";
 import type { Change, EffectChange, Goal, Plan } from "./plan.ts";
 
 export const membershipEffect = "membership";

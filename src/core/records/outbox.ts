@@ -61,3 +61,8 @@ export interface OutboxListener {
   undelivered(row: OutboxRow, reason: string): Promise<"drop" | "retry">;
   fileRefused(row: OutboxRow, file: RefusedFile): Promise<void>;
 }
+
+/** `channelId` may be a person's id. */
+export function postTo(channelId: string, key: string, said: Message): OutboxMessage {
+  return { key, living: false, to: { channelId, thread: null }, message: said, request: null, lane: "answer" };
+}

@@ -1,44 +1,19 @@
 // A plan: what exactly would be done, as data; the digest of it is what people approve.
 
-import type { PlannedAccess } from "./access.ts";
-import type { Deployed } from "../kube/app.ts";
-import type { Commit, TriggeredBy } from "./ci.ts";
 import type { Digest } from "../json/digest.ts";
+import type { Json, JsonObject } from "../json/json.ts";
+import type { Access, ClusterNames } from "../kube/access.ts";
+import type { ObjectRef } from "../kube/kube.ts";
+import type { StepQuestion } from "../policy/policy.ts";
+import type { RiskFact } from "../policy/risk.ts";
+import type { PlannedAccess } from "./access.ts";
+import type { Commit, TriggeredBy } from "./ci.ts";
 import type { PlannedDrill } from "./drill.ts";
 import type { HaltSetting } from "./halt.ts";
 import type { ReleaseChange } from "./helm.ts";
-import type { Json, JsonObject } from "../json/json.ts";
-import type { Call, KubeObject, ObjectRef } from "../kube/kube.ts";
-import type { StepQuestion } from "../policy/policy.ts";
-import type { Access, ClusterNames } from "../ports/clusters.ts";
+import type { ObjectChange, PreviewedChange, Shown } from "./object-change.ts";
 import type { ProcedureChange } from "./procedure.ts";
-import type { RiskFact } from "../policy/risk.ts";
 import type { PlannedEnd } from "./timed.ts";
-
-/** One change of one Kubernetes object. */
-export interface ObjectChange {
-  readonly kind: "object";
-  readonly object: ObjectRef;
-  readonly operation: "create" | "update" | "delete";
-  readonly call: Call;
-  /** Of the object itself, where what is changed is a part of it that shows none: its scale. Absent: they stand in `before`. */
-  readonly labels?: Readonly<Record<string, string>>;
-  /** Fields of the status that `before` and `after` keep. The change is approved only for the values that they had. */
-  readonly statusFields?: readonly string[];
-  /** Of a GitOps app: the policy and freezes are asked about these too. */
-  readonly deploys?: readonly Deployed[];
-  /** What the call sets going without writing it. The change is approved only while that stays as it is. */
-  readonly bound?: Bound;
-  /** The live object, without status, managedFields and version fields; null before a creation. */
-  readonly before: KubeObject | null;
-}
-
-export interface Bound {
-  /** Paths in `before`, such as `spec.source`. */
-  readonly fields: readonly string[];
-  /** About other objects, as people read it. It must hold no secret. */
-  readonly facts?: Readonly<Record<string, string>>;
-}
 
 /** A change of the bot's own settings, for verbs such as halt. */
 export interface SettingChange {
@@ -81,21 +56,6 @@ export interface EffectChange {
 }
 
 export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | ProcedureChange;
-
-/** An object change whose server-side dry run was made. */
-export interface PreviewedChange extends ObjectChange {
-  /** The dry run's result, without status, managedFields and version fields; null after a deletion. */
-  readonly after: KubeObject | null;
-  /** Of a workload whose pod template changes, where it is known: ready pods that run the new one already, and those that do not. */
-  readonly pods?: { readonly staying: number; readonly replaced: number };
-  /** Both as people may see them, where values of Secrets stand in them elsewhere than in a Secret's own fields. */
-  readonly shown?: Shown;
-}
-
-export interface Shown {
-  readonly before: KubeObject | null;
-  readonly after: KubeObject | null;
-}
 
 /** What is shown of a change, in place of its own `before` and `after`. */
 export function shownOf(change: PreviewedChange): Shown {
@@ -262,4 +222,9 @@ export interface Plan extends Omit<Draft, "changes"> {
 /** A plan that was made again does not know what was typed. */
 export function asTyped({ typedAs }: Pick<Plan, "typedAs">, again: Plan): Plan {
   return typedAs === undefined ? again : { ...again, typedAs };
+}
+
+/** The title reaches every card, call and audit line. Approvers must not take the change itself for make-believe. */
+export function markedAsInDrill(plan: Plan): Plan {
+  return { ...plan, isInDrill: true, title: `Drill, real change: ${plan.title}` };
 }

@@ -1,12 +1,14 @@
 // A request: the stored record of one asked-for change, its votes and its end.
+
+import type { HumanId, Nonce, RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
+import type { Thread } from "../messages/thread.ts";
+import type { Assurance, Person, PersonRef } from "../person.ts";
+import type { Requirement } from "../policy/policy.ts";
 import type { Proposed } from "./agent.ts";
 import type { BrokenGlass } from "./break-glass.ts";
-import type { Digest } from "../json/digest.ts";
-import type { HumanId, Nonce, RequestId } from "../ids.ts";
 import type { Powers } from "./incident-powers.ts";
-import type { Assurance, Person, PersonRef } from "../person.ts";
 import type { Invocation, Plan } from "./plan.ts";
-import type { Requirement } from "../policy/policy.ts";
 import type { Statement } from "./statement.ts";
 
 export const requestStates = [
@@ -73,12 +75,6 @@ export interface Asked {
   readonly userIds: readonly string[];
   /** A ring that waits longer, since somebody was looking when it was due. */
   readonly putOff?: { readonly ring: number; readonly until: number };
-}
-
-export interface Thread {
-  readonly channelId: string;
-  /** Slack's ts of the message that starts the thread; null until posted. */
-  readonly ts: string | null;
 }
 
 /** What happened to one change of the plan, in the plan's order. */

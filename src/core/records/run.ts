@@ -112,3 +112,8 @@ export interface Schedule extends Omit<Repeat, "times" | "replaces"> {
   /** How many runs it has started. */
   readonly count: number;
 }
+
+/** The verb of a step that only asks people whether the run may go on. */
+export const approvalStepVerb = "runbook approval";
+
+export const runRunbookVerb = "run runbook";

@@ -1,6 +1,7 @@
 // A sign-in under way: one browser, two providers, one purpose. And what a finished one leaves: a link.
-import type { Digest } from "../json/digest.ts";
+
 import type { RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
 import type { Link, SlackAccount } from "../person.ts";
 import type { StepUp } from "../policy/policy.ts";
 import type { Authentication, SignInSecrets } from "../ports/identity-provider.ts";

@@ -1,11 +1,11 @@
 // A timed change: one field of one object is changed, and the bot puts it back at the end.
 
-import type { CanaryCourse, PlannedCanary } from "./canary.ts";
-import type { PlannedDrill } from "./drill.ts";
 import type { RequestId } from "../ids.ts";
 import type { Json } from "../json/json.ts";
 import type { Call, ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
+import type { CanaryCourse, PlannedCanary } from "./canary.ts";
+import type { PlannedDrill } from "./drill.ts";
 
 /** Of a plan with one change, which is a merge patch. It is approved with the plan, so the undo needs no votes. */
 export type PlannedEnd = {

@@ -1,6 +1,7 @@
 // A runbook as the configuration declares it: parameters, and steps whose texts may hold `{{name}}`.
-import type { Digest } from "../json/digest.ts";
+
 import type { GroupName } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { RiskKind } from "../policy/risk.ts";
 

@@ -1,7 +1,6 @@
 // The system's clocks: the one place that reads them.
 import { uptime } from "node:os";
-import type { Clock } from "../ports/clock.ts";
-import type { MachineClock } from "../../app/steady-clock.ts";
+import type { Clock, MachineClock } from "../ports/clock.ts";
 
 export const systemClock: Clock = {
   now: () => Date.now(),

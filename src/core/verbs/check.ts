@@ -1,7 +1,8 @@
 // A routine check: what it is handed, and what it reports.
-import type { Target } from "./params.ts";
+
 import type { Person } from "../person.ts";
 import type { Ports } from "../ports/index.ts";
+import type { Target } from "./params.ts";
 
 /** Each set includes those before it. */
 export const checkSets = ["daily", "weekly", "monthly"] as const;

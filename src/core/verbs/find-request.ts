@@ -2,8 +2,8 @@
 import { parseRequestId, type RequestId } from "../ids.ts";
 import type { PrunedRequest } from "../ports/pruning.ts";
 import type { Requests } from "../ports/requests.ts";
-import { type Refusal, refuse } from "../refusal.ts";
 import type { Request } from "../records/request.ts";
+import { type Refusal, refuse } from "../refusal.ts";
 
 export async function findRequest(requests: Requests, id: RequestId): Promise<Request | Refusal> {
   const found = await requests.get(id);

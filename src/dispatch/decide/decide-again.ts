@@ -1,13 +1,14 @@
 // The policy's word on a stored request as of now.
 
 import { withVotesOf } from "../../approvals/policy/steps.ts";
-import { approvalStep, verbOf } from "../../features/runbooks/model/step-verbs.ts";
-import { asTyped, type Plan } from "../../core/records/plan.ts";
 import type { Decision } from "../../core/policy/policy.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asTyped, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isCovered } from "../../core/records/request.ts";
+import { approvalStepVerb } from "../../core/records/run.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
+import { verbOf } from "../hooks.ts";
 import { questionAbout } from "../plan/question.ts";
 import { decideNow, type Through } from "./decide-now.ts";
 import { requesterOf } from "./requester.ts";
@@ -20,7 +21,7 @@ export async function decideAgain(
   plan: Plan,
   how: Through = {},
 ): Promise<Decision | Refusal> {
-  const action = verbOf(deps.verbs, request.invocation.verb);
+  const action = verbOf(deps, request.invocation.verb);
   const person = await requesterOf(deps, request);
   if (isRefusal(person)) return person;
   if (action === undefined)
@@ -30,7 +31,7 @@ export async function decideAgain(
       "List of commands: `/ops help`",
     );
   // It changes nothing, and the runbook says who approves it.
-  if (action.name === approvalStep.name) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
+  if (action.name === approvalStepVerb) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
   const whole = asTyped(request.plan, plan);
   const about = await questionAbout(deps, { action, invocation: request.invocation }, whole, {
     person,

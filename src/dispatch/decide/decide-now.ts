@@ -1,11 +1,11 @@
 // The policy's word as of now, with the freezes that people have set in it: the one way in which changes are decided.
 
-import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { withFreezes } from "../../approvals/freezes/set-freezes.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { freezesOrRefusal } from "../emergencies/freezes.ts";
+import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { withIncidents } from "./with-incidents.ts";
 
 /** Only break-glass goes through freezes, and only where the policy says so. */

@@ -4,7 +4,7 @@ import type { Question } from "../../core/policy/policy.ts";
 import type { FreezeTimes, FrozenThere } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { freezesKnown, freezesOrRefusal } from "../emergencies/freezes.ts";
+import { freezesKnown, freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { placesSeen, type Wondering, wonderedThere } from "../plan/wondered.ts";
 
 type View = Wondering & Pick<Deps, "policy" | "freezesNow" | "log">;

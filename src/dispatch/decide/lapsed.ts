@@ -1,9 +1,10 @@
 // Whoever's groups are too old sees without them, and is told so: less than there is must not look like all there is.
-import type { AnyAction } from "../../core/verbs/action.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import type { Message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 
 const says = "Your groups have expired, so this answer is without them. To refresh them: `/ops login`";

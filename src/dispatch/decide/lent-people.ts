@@ -1,10 +1,11 @@
 // People as they are, with what others lent them, counted out anew at every look.
-import { type Delegation, isInForce, type Loan } from "../../core/records/delegation.ts";
+
 import type { GroupName } from "../../core/ids.ts";
-import { isHuman, type Person, refOf } from "../../core/person.ts";
+import { isHuman, type Loan, type Person, refOf } from "../../core/person.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Store } from "../../core/ports/store.ts";
+import { type Delegation, isInForce } from "../../core/records/delegation.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 export interface Lending {

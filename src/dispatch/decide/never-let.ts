@@ -2,10 +2,10 @@
 import { mayBeAskedFor, mayEver } from "../../approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { accountCannot } from "../../core/account.ts";
-import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Person } from "../../core/person.ts";
 import { askerOf } from "../../core/policy/policy.ts";
 import type { Refusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
 import { denied } from "./denied.ts";
 

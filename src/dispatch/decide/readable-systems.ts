@@ -1,10 +1,10 @@
 // The outside systems of which a verb may tell this person, where it asks several by itself.
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { questionOf } from "../../approvals/policy/question.ts";
-import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Person } from "../../core/person.ts";
 import { askerOf } from "../../core/policy/policy.ts";
 import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
 import { inSystem } from "../plan/question.ts";
 

@@ -1,9 +1,9 @@
 // Who a request is decided for and made as, now.
 
 import { agentIn, type Person, type PersonRef } from "../../core/person.ts";
+import type { Under } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Under } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 
 type Knowing = Pick<Deps, "people" | "inForce">;

@@ -1,17 +1,18 @@
 // Who people are now: the standings of those who voted, and everybody who could countersign.
-import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
+
 import { type Standing as LifeStanding, standingOf } from "../../approvals/lifecycle/events.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own.ts";
 import { canHelp, groupsOf, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
 import { bestPlacesOn } from "../../approvals/quorum/rights.ts";
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import { isHuman, type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Concerned, Standing } from "../../core/ports/requests.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Request, standingVotes } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 export interface Looked {
   readonly standings: ReadonlyMap<HumanId, LifeStanding>;

@@ -1,7 +1,7 @@
 // Adds to a question the CI results that the policy asks about. They are read again for each decision.
 import { ciNeeded } from "../../approvals/policy/match-ci.ts";
-import { ciKey, pipelineSystem } from "../../core/records/ci.ts";
 import type { Question } from "../../core/policy/policy.ts";
+import { ciKey, pipelineSystem } from "../../core/records/ci.ts";
 import type { Deps } from "../deps.ts";
 
 export async function withCi(deps: Pick<Deps, "policy" | "systems">, question: Question): Promise<Question> {

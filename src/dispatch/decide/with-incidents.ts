@@ -1,20 +1,20 @@
 // Adds to a question what the policy may ask about incidents. A policy that asks nothing about them costs no read.
 
 import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-incident.ts";
-import type { Asking } from "../../core/verbs/action.ts";
-import type { Incident } from "../../core/records/incident.ts";
-import type { OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
 import type { PersonRef } from "../../core/person.ts";
 import { isHuman, refOf } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import { askerOf } from "../../core/policy/policy.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import type { OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
+import type { Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Request } from "../../core/records/request.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
-import { whyNotFiring } from "../../features/incidents/record/alert-sources.ts";
-import { ongoingIncidents } from "../../features/incidents/record/find.ts";
-import { type GateReader, withGates } from "../../features/quality/gate.ts";
+import { withFacts } from "../hooks.ts";
+import { whyNotFiring } from "./alert-firing.ts";
+import { ongoingIncidents } from "./incident-guard.ts";
 import { whyAnother } from "./requester.ts";
 import { withCi } from "./with-ci.ts";
 
@@ -23,8 +23,6 @@ export interface RequestedIn extends Pick<Request, "requester" | "authors"> {
   readonly incident?: string | undefined;
   readonly verb: string;
 }
-
-type Knowing = Pick<Deps, "policy" | "store" | "people" | "inForce" | "systems" | "clock"> & GateReader;
 
 /** The channel that a private incident has left gives no powers: outsiders are still in it. */
 export function typedIn(
@@ -46,11 +44,11 @@ export function requestedIn({ incident, invocation, requester, authors }: Reques
 
 /** Without `origin` incidents only restrict. Every decision on a change comes through here, so CI results and gates are added too. */
 export async function withIncidents(
-  deps: Knowing,
+  deps: Deps,
   asked: Question | Refusal,
   origin?: RequestedIn,
 ): Promise<Question | Refusal> {
-  const question = isRefusal(asked) ? asked : await withGates(deps, await withCi(deps, asked));
+  const question = isRefusal(asked) ? asked : await withFacts(deps, await withCi(deps, asked));
   if (isRefusal(question) || question.verbKind !== "change" || !asksAboutIncidents(deps.policy())) return question;
   const parts = [question, ...(question.steps ?? [])];
   const open = (await ongoingIncidents(deps.store))
@@ -71,7 +69,7 @@ export async function withIncidents(
 }
 
 /** Asked at every decision, so also right before a relaxed request runs. */
-async function withDoubt(deps: Knowing, incident: Incident, setBy: SetBy): Promise<SetBy> {
+async function withDoubt(deps: Deps, incident: Incident, setBy: SetBy): Promise<SetBy> {
   if (setBy.kind !== "alert" || !setBy.isTrusted || setBy.hasStopped === true) return setBy;
   const doubt = await whyNotFiring(deps, incident, setBy.name);
   return doubt === null ? setBy : { ...setBy, doubt };
@@ -82,7 +80,7 @@ function factsOf({ id, severity, service, isPrivate }: Incident): OpenIncident {
 }
 
 async function setterOf(
-  deps: Knowing,
+  deps: Deps,
   { severity, severityBy: by }: Incident,
   { origin, gains }: { readonly origin: RequestedIn; readonly gains: string | undefined },
 ): Promise<SetBy | Refusal> {

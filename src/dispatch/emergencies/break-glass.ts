@@ -1,18 +1,19 @@
 // Break-glass: a waiting request runs without its missing approvals, told to everybody and open for review, or not at all.
-import { checkGlassReason, mayBreak, notSetUp, tooLong } from "../../approvals/policy/break-glass.ts";
-import { againWords, endWords } from "../../approvals/lifecycle/words.ts";
+
 import { unreviewed } from "../../approvals/lifecycle/review.ts";
+import { againWords, endWords } from "../../approvals/lifecycle/words.ts";
+import { checkGlassReason, mayBreak, notSetUp, tooLong } from "../../approvals/policy/break-glass.ts";
 import { changeView } from "../../changes/view.ts";
-import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import type { BreakGlasses, Offer, Use, Used } from "../../core/ports/break-glass.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isOver, type Request, standingGlass } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import type { Deps } from "../deps.ts";
 import { mayWrite } from "../execute/may-write.ts";

@@ -1,10 +1,10 @@
 // Who hears of a use of break-glass: everybody who can be found. A name that nobody has must not stop somebody in an emergency.
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
-import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { People } from "../../core/ports/people.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import type { BreakGlass } from "../../core/records/break-glass.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
 

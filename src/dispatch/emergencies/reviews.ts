@@ -1,13 +1,13 @@
 // Reviews of break-glass uses: opened with the use, reminded of, escalated when overdue, and ended by enough verdicts.
 import { reviewed } from "../../approvals/lifecycle/review.ts";
-import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import type { GroupName, RequestId } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { type Request, standingGlass } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { append } from "../append.ts";
 import type { Deps } from "../deps.ts";
 import { plainEvent } from "../record.ts";

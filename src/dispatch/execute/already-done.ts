@@ -1,22 +1,24 @@
 // Ends a request whose goal is reached, right before it would run or as soon as another request has reached it.
 
-import { canonicalJson } from "../../core/json/digest.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { objectChanges, type Plan, type PreviewedChange } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { meaningFor } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
+import type { Acting, Executing } from "../handling.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { waiting } from "../request/asked-before.ts";
 import { requestsLike } from "../request/duplicates.ts";
 import { isMadeIn, isRepeatable, isSameChange, reachesGoalOf } from "../request/same-change.ts";
 import { transition } from "../request/transition.ts";
-import { type Acting, actAs, type Executing, planAgain } from "./executing.ts";
+import { actAs, planAgain } from "./executing.ts";
 
 /** Grants and later stages are recorded under their own request, so no other one can stand for it. */
 const canBeDoneByAnother = (request: Request): boolean =>

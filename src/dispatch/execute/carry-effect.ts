@@ -1,16 +1,17 @@
 // A change in an outside system, carried out and read back: the intent before the call, an unknown outcome looked up, never guessed.
 import { effectView } from "../../changes/effect.ts";
-import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Effect, isOnlyAnswered, notReadBack, type Sent } from "../../core/ports/effects.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { CutShort, Executing, One } from "../handling.ts";
 import { transition } from "../request/transition.ts";
-import type { MaySend } from "./carry-out.ts";
 import { effectOf } from "./effects.ts";
-import { type CutShort, type Executing, leaseMs, type One, writeDeadlineMs } from "./executing.ts";
+import type { MaySend } from "./executing.ts";
+import { leaseMs, writeDeadlineMs } from "./executing.ts";
 import { mayWrite } from "./may-write.ts";
 import { lostOrHalted, record } from "./step.ts";
 

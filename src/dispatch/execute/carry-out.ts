@@ -2,40 +2,30 @@
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
-import { objectChanges, type PlannedChange, type PreviewedChange } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { makeTokenFirst } from "../../features/access/make-token.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { Acting, Carried, CutShort, One } from "../handling.ts";
+import { beforeChange, executeInFeature } from "../hooks.ts";
 import { againText } from "../parse/command-text.ts";
 import { transition } from "../request/transition.ts";
 import { carryEffect } from "./carry-effect.ts";
 import { carryRelease } from "./carry-release.ts";
-import {
-  type Acting,
-  type Carried,
-  type CutShort,
-  leaseMs,
-  type One,
-  planAgain,
-  writeDeadlineMs,
-} from "./executing.ts";
+import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./executing.ts";
 import { finishChange } from "./finish-change.ts";
 import type { MustLeave } from "./leaving.ts";
 import { lookUp } from "./look-up.ts";
 import { mayWrite } from "./may-write.ts";
 import { roomFor } from "./room.ts";
 import { setSetting } from "./set-setting.ts";
-import { startProcedure } from "../../features/runbooks/start.ts";
 import { lostOrHalted, record } from "./step.ts";
 import { changedWords, sameChange, type WriteResult, writeChange } from "./write-change.ts";
 
 /** A conflict means looking again; so many times. */
 const attempts = 5;
-
-/** Why nothing more may be sent for this request now, or null; asked before each change that was not sent yet. */
-export type MaySend = (request: Request) => Promise<Refusal | null>;
 
 export async function carryOut(
   acting: Acting,
@@ -53,7 +43,7 @@ export async function carryOut(
     if (mustLeave()) return { kind: "left" };
     const refusal = known === undefined ? await maySend(current) : null;
     if (refusal !== null) return { kind: "stopped", outcome: "failed", says: stoppedWords(current, refusal) };
-    const unready = await makeTokenFirst(acting, current, { index, holder, isResumed: known !== undefined });
+    const unready = await beforeChange(acting, current, { index, holder, isResumed: known !== undefined });
     if (unready !== null) return unready;
     const done = await carryChange(acting, current, { index, change, holder, known, maySend, mustLeave });
     if (done.kind !== "stepped") return done;
@@ -74,7 +64,7 @@ function carryChange(
     case "setting":
       return setSetting(acting, request, { ...rest, change });
     case "procedure":
-      return startProcedure(acting, request, { ...rest, change });
+      return executeInFeature(acting, request, { ...rest, change });
     case "release":
       return carryRelease(acting, request, { ...rest, change });
     case "effect":

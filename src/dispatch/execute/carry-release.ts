@@ -1,14 +1,15 @@
 // Runs Helm for an approved change. The stored release says how it ended, also after a restart.
 
+import type { Helm } from "../../core/ports/helm.ts";
 import { askerName } from "../../core/records/agent.ts";
 import { isPending, type ReleaseChange, releaseWords, revisionAfter } from "../../core/records/helm.ts";
-import type { Helm } from "../../core/ports/helm.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { Acting, CutShort, One } from "../handling.ts";
 import { transition } from "../request/transition.ts";
-import type { MaySend } from "./carry-out.ts";
-import { type Acting, type CutShort, leaseMs, type One } from "./executing.ts";
+import type { MaySend } from "./executing.ts";
+import { leaseMs } from "./executing.ts";
 import { mayWrite } from "./may-write.ts";
 import { lostOrHalted, record } from "./step.ts";
 

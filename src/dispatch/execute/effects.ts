@@ -1,24 +1,21 @@
 // What carries out one change of a plan in an outside system.
-import { membershipIn } from "../../core/records/membership.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
+
 import type { Effect } from "../../core/ports/effects.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { membershipEffect } from "../../features/access/membership.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
+import { firstOf } from "../hooks.ts";
 import { noSuchSystem } from "../plan/prepare.ts";
 
 /** The same key for as long as the request lives, whoever carries it out. */
 export function effectOf(
-  deps: Pick<Deps, "store" | "accessTargets" | "effects">,
+  deps: Deps,
   { id }: Pick<Request, "id">,
   { change, index }: { readonly change: EffectChange; readonly index: number },
 ): Effect | Refusal {
-  const membership = membershipIn(change);
-  if (membership !== null) {
-    const target = deps.accessTargets.get(change.system);
-    return target === null ? noSuchSystem(change.system) : membershipEffect(deps, target, { id, change: membership });
-  }
+  const ofFeature = firstOf(deps, (feature) => feature.effect?.(deps, id, change));
+  if (ofFeature !== undefined) return ofFeature;
   const system = deps.effects.get(change.system);
   if (system !== null && system.identity !== change.identity)
     return refuse(

@@ -1,20 +1,17 @@
 // What the steps of an execution share: who holds it, how long a claim and a write may last, what came of it.
 
-import type { Holder } from "../../approvals/lifecycle/events.ts";
-import { verbOf } from "../../features/runbooks/model/step-verbs.ts";
-import type { Asking } from "../../core/verbs/action.ts";
-import type { Person } from "../../core/person.ts";
-import type { Plan, PlannedChange } from "../../core/records/plan.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Request, StepRecord } from "../../core/records/request.ts";
 import { roleOf } from "../../core/kube/role.ts";
+import type { Person } from "../../core/person.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { requesterOf, whyAnother } from "../decide/requester.ts";
-import type { Deps } from "../deps.ts";
+import type { Acting, Executing } from "../handling.ts";
+import { verbOf } from "../hooks.ts";
 import { invokeAgain } from "../parse/invoke.ts";
 import { prepare } from "../plan/prepare.ts";
-import type { PortsFor } from "../../app/ports.ts";
-import type { Watchers } from "./verify.ts";
 
 /** A write is abandoned after this; shorter than the lease, so that nothing is sent under a lease that is over. */
 export const writeDeadlineMs = 5_000;
@@ -23,40 +20,8 @@ export const leaseMs = 10_000;
 /** What follows a write that landed is not worth more. */
 export const finishDeadlineMs = 2_000;
 
-export interface Executing {
-  readonly deps: Deps;
-  readonly portsFor: PortsFor;
-  readonly watchers: Watchers;
-}
-
-/** An execution with its requester as they are now, and the clusters as that person, with the verb's role, sees them. */
-export interface Acting extends Executing {
-  /** A refusal when nobody knows the person any more, where clusters know the bot alone: then nothing is planned again. */
-  readonly requester: Person | Refusal;
-  readonly clusters: Clusters;
-}
-
 /** `done`: nothing more to do for this job. `later`: try again at that time. */
 export type JobOutcome = { readonly kind: "done" } | { readonly kind: "later"; readonly at: number };
-
-export type Carried =
-  | { readonly kind: "all-written" }
-  /** Ended with what is known; whatever came before this change is written. */
-  | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly says: string }
-  /** The runner stops: what was not begun yet is another's to do. */
-  | { readonly kind: "left" }
-  /** Another runner holds the request: nothing more is done or recorded here. */
-  | { readonly kind: "lost"; readonly says: string };
-
-/** What ends an execution before all is written, wherever in it. */
-export type CutShort = Extract<Carried, { readonly kind: "stopped" | "lost" }>;
-
-export interface One<C extends PlannedChange> {
-  readonly index: number;
-  readonly change: C;
-  readonly holder: Holder;
-  readonly known?: StepRecord | undefined;
-}
 
 /**
  * Never rebuilt from the record: link and groups count as they are now. Refuses when the account is another human's by now, and
@@ -86,7 +51,7 @@ export function askingOf(request: Request, person: Person): Asking {
 export async function planAgain(acting: Acting, request: Request): Promise<Plan | Refusal> {
   const { deps, requester } = acting;
   if (isRefusal(requester)) return requester;
-  const action = verbOf(deps.verbs, request.invocation.verb);
+  const action = verbOf(deps, request.invocation.verb);
   if (action === undefined)
     return refuse(
       "no-such-verb",
@@ -106,3 +71,6 @@ export async function planAgain(acting: Acting, request: Request): Promise<Plan 
     digestKey: request.digestKey,
   });
 }
+
+/** Why nothing more may be sent for this request now, or null; asked before each change that was not sent yet. */
+export type MaySend = (request: Request) => Promise<Refusal | null>;

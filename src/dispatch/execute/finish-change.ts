@@ -1,7 +1,8 @@
 // What follows a write that has landed and is recorded.
-import type { PreviewedChange } from "../../core/records/plan.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
-import { type Acting, finishDeadlineMs } from "./executing.ts";
+import type { Acting } from "../handling.ts";
+import { finishDeadlineMs } from "./executing.ts";
 
 export async function finishChange(
   { clusters }: Pick<Acting, "clusters">,

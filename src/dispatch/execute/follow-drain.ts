@@ -1,8 +1,8 @@
 // Whether a drained node is empty: evicted pods end in their own time, and new ones may have come before the cordon.
 import { textAt } from "../../core/json/json.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { fateOf } from "../../kubernetes/drain.ts";
 

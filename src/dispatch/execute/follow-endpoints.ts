@@ -1,13 +1,14 @@
 // Whether a Service has switched: its EndpointSlices have ready pods of the new selector, and no others.
-import { endpointsIn } from "../../commands/cluster/pages/endpoints.ts";
-import { counted } from "../../commands/cluster/pages/related.ts";
-import { podsWith, slicesOf } from "../../kubernetes/live/behind.ts";
+
 import { canonicalJson } from "../../core/json/digest.ts";
 import { mapAt, textAt } from "../../core/json/json.ts";
-import type { Goal } from "../../core/records/plan.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
+import { endpointsIn } from "../../kubernetes/endpoints.ts";
+import { podsWith, slicesOf } from "../../kubernetes/live/behind.ts";
 
 type Switched = Extract<Goal, { kind: "endpoints" }>;
 

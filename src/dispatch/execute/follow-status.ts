@@ -1,7 +1,8 @@
 // Follows a controller's status. One that shows no sign of life is not given the hours that its work may take.
-import type { Goal } from "../../core/records/plan.ts";
+
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { Goal } from "../../core/records/plan.ts";
 
 export interface Following {
   readonly clock: Clock;

@@ -1,7 +1,7 @@
 // Follows a Rollout until its pods run the template that was written to the Deployment in its `workloadRef`.
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { Goal } from "../../core/records/plan.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { sameMeaning } from "../../kubernetes/normalise.ts";
 import { type Following, followStatus } from "./follow-status.ts";

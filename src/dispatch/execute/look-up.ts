@@ -2,13 +2,14 @@
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../deps.ts";
+import type { Acting, Carried, CutShort, One } from "../handling.ts";
 import { transition } from "../request/transition.ts";
-import { type Acting, type Carried, type CutShort, leaseMs, type One, writeDeadlineMs } from "./executing.ts";
+import { leaseMs, writeDeadlineMs } from "./executing.ts";
 import { finishChange } from "./finish-change.ts";
 import { lostOrHalted, record } from "./step.ts";
 import { changedWords, mayBeOverwritten, patchesStatus, readFresh, showsDone, unlikeSince } from "./write-change.ts";

@@ -1,13 +1,13 @@
 // A change that ran and was verified is marked in the outside systems that show how things went over time.
 
 import { changeView } from "../../changes/view.ts";
-import { askerName } from "../../core/records/agent.ts";
 import { type ClusterScope, labelValues } from "../../core/config/cluster-scope.ts";
 import type { RanChange } from "../../core/ports/change-marks.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { askerName } from "../../core/records/agent.ts";
 import { type Request, standingGlass, standingVotes } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 

@@ -1,15 +1,15 @@
 // Whether anything may be written for a request at this very moment: asked before each change, and again right before it is sent.
 
 import { isInForce } from "../../approvals/freezes/freeze.ts";
-import { haltedNow } from "../../approvals/lifecycle/words.ts";
 import { frozenBy } from "../../approvals/freezes/set-freezes.ts";
-import { verbOf } from "../../features/runbooks/model/step-verbs.ts";
+import { haltedNow } from "../../approvals/lifecycle/words.ts";
 import { changesOnlySettings, procedureIn } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { policyWithFreezes, type Through } from "../decide/decide-now.ts";
 import { requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
+import { verbOf } from "../hooks.ts";
 import { questionAbout } from "../plan/question.ts";
 import { haltIn, haltOver } from "../request/on-hold.ts";
 import { whyTimeIsOver } from "../timed/record.ts";
@@ -36,7 +36,7 @@ async function whyStepIsOver({ store, clock }: Deps, { under }: Request): Promis
 }
 
 async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> {
-  const action = verbOf(deps.verbs, request.invocation.verb);
+  const action = verbOf(deps, request.invocation.verb);
   const now = deps.clock.now();
   const policy = await policyWithFreezes(deps, { verbKind: "change", places: [nowhere] });
   if (isRefusal(policy)) return policy;

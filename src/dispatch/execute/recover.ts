@@ -1,28 +1,29 @@
 // After an interruption: what was being done is looked up, never repeated blindly, and then brought to its end.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
-import { meetingEach } from "../../approvals/policy/strictest.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { meetingEach } from "../../approvals/policy/strictest.ts";
 import { quorumOf } from "../../approvals/quorum/who-counts.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Request, standingGlass } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
 import { lookAfresh } from "../decide/look-afresh.ts";
 import { lookAt } from "../decide/standings.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { glassNow, goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { Acting, Executing } from "../handling.ts";
+import { checkStart } from "../hooks.ts";
 import { notKnownHere } from "../known-here.ts";
 import { againText } from "../parse/command-text.ts";
-import { whyStepIsGated } from "../../features/quality/step.ts";
 import { haltOver } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { carryOut } from "./carry-out.ts";
 import { finish } from "./execute.ts";
-import { type Acting, actAs, type Executing, type JobOutcome, leaseMs } from "./executing.ts";
+import { actAs, type JobOutcome, leaseMs } from "./executing.ts";
 import type { MustLeave } from "./leaving.ts";
 import { mayWrite } from "./may-write.ts";
 import { watch } from "./verify.ts";
@@ -100,7 +101,7 @@ function endUnseen(
  */
 async function stillMay(deps: Deps, request: Request): Promise<Refusal | null> {
   const through = { throughFreezes: goesThroughFreezes(deps, request) };
-  const forbids = (await mayWrite(deps, request, through)) ?? (await whyStepIsGated(deps, request));
+  const forbids = (await mayWrite(deps, request, through)) ?? (await checkStart(deps, request));
   if (forbids !== null) return forbids;
   if (request.startBy !== null && deps.clock.now() >= request.startBy) {
     return refuse("expired", "The approval expired while the bot was down.", againText(deps.verbs, request));

@@ -1,12 +1,13 @@
 // A call that the server turned away without doing anything: how long, and how often, it is tried again.
 import { isEviction } from "../../core/kube/kube.ts";
-import type { PreviewedChange } from "../../core/records/plan.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { evictionWithinMs } from "../../kubernetes/drain.ts";
+import type { Acting, One } from "../handling.ts";
 import { transition } from "../request/transition.ts";
-import type { MaySend } from "./carry-out.ts";
-import { type Acting, leaseMs, type One } from "./executing.ts";
+import type { MaySend } from "./executing.ts";
+import { leaseMs } from "./executing.ts";
 import type { MustLeave } from "./leaving.ts";
 
 /** A server that asks for longer waits, or more of them, is in trouble that a person should know of. */

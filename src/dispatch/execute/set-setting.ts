@@ -1,21 +1,19 @@
 // Changes one of the bot's own settings for a claimed request: compared with what was countersigned, set and recorded in one go.
 
-import type { AuditEvent } from "../../core/records/audit.ts";
 import { digestOf } from "../../core/json/digest.ts";
-import { isHalt } from "../../core/records/halt.ts";
 import { at, isJsonObject, type Json, mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import { isHalt } from "../../core/records/halt.ts";
+import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { append } from "../append.ts";
-import { beginCampaign } from "../../features/access-reviews/stored.ts";
 import type { Deps } from "../deps.ts";
 import { freezeJob } from "../emergencies/freezes.ts";
+import type { CutShort, Executing, One } from "../handling.ts";
 import { plainEvent, requestEvent } from "../record.ts";
 import { transition } from "../request/transition.ts";
-import { followFreeze } from "../../features/upgrades/stored.ts";
-import type { CutShort, Executing, One } from "./executing.ts";
 import { entryOf, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
 
@@ -70,8 +68,7 @@ async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingCha
   });
   await append(tx, event, deps.channels.audit);
   if (setting === "policy") await append(tx, policyLoaded(request, change), deps.channels.audit);
-  if (setting === "freezes") await followFreeze(deps, tx, request, { before, after });
-  if (setting === "access-review") await beginCampaign(deps, tx, request, after);
+  for (const feature of deps.features) await feature.onSetting?.(deps, tx, request, { setting, before, after });
   if (setting === "freezes" && after !== null)
     await tx.jobs.put(freezeJob(request.id, { name: textAt(after, "name"), until: numberAt(after, 0, "until") }));
   return null;

@@ -1,10 +1,10 @@
 // Records what happened to one change of a request, under the fence of whoever holds it.
 import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
-import type { Refusal } from "../../core/refusal.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { CutShort, Executing, One } from "../handling.ts";
 import { transition } from "../request/transition.ts";
-import type { CutShort, Executing, One } from "./executing.ts";
 
 export async function record(
   executing: Executing,

@@ -1,7 +1,7 @@
 // Whether an object still holds what was written into it: the read-back of changes that roll nothing out.
 import { fullName } from "../../core/kube/kube.ts";
-import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
+import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { readFresh, unlikeSince } from "./write-change.ts";
 

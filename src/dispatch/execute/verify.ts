@@ -1,20 +1,18 @@
 // Watching a written result to its end: "done" is said only after it was read back.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
-import { isHalt } from "../../core/records/halt.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
-import type { Goal } from "../../core/records/plan.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { noSpans } from "../../core/ports/spans.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isHalt } from "../../core/records/halt.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { followAccess } from "../../features/access/follow-access.ts";
-import { activate, lookAtGrant } from "../../features/access/follow-request.ts";
-import { followCanary } from "../../features/canary/follow.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
-import { followResult } from "../../features/quality/follow.ts";
+import type { Acting, Executing, Watchers } from "../handling.ts";
+import { confirmResult, goalWatcher } from "../hooks.ts";
 import type { CardDeps } from "../request/messages.ts";
 import { otherHalt } from "../request/on-hold.ts";
 import { refreshCard } from "../request/refresh-card.ts";
@@ -22,18 +20,13 @@ import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
 import { watchForBroken } from "./broken-pod.ts";
 import { followEffect } from "./carry-effect.ts";
-import type { Acting, Executing } from "./executing.ts";
 import { followDrain } from "./follow-drain.ts";
 import { followEndpoints } from "./follow-endpoints.ts";
 import { followStatus } from "./follow-status.ts";
 import { followTemplate, isTemplateGoal } from "./follow-template.ts";
 import { markLater } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
-import { followProcedure } from "../../features/runbooks/start.ts";
 import { stillSo } from "./still-so.ts";
-
-/** The results that this process watches, and how to end it. */
-export type Watchers = Map<RequestId, { readonly abort: AbortController; readonly ended: Promise<void> }>;
 
 /** Why a watch ends when the process does: the result is another's to look at. */
 const leaving = "leaving";
@@ -87,10 +80,11 @@ async function verify(acting: Acting, verifying: Verifying): Promise<void> {
   if (signal.reason === leaving) return handOver(deps, request, holder);
   if (signal.aborted || isAnothers) return;
   const followed = endOf(outcomes, tookTooLong, request.plan.verifyWithinMs);
-  const made = followed.outcome === "done" ? await lookAtGrant(deps, request) : null;
-  const end = isRefusal(made)
-    ? ({ outcome: "unconfirmed", says: `Not confirmed: ${made.message}` } as const)
-    : followed;
+  const made = followed.outcome === "done" ? await confirmResult(deps, request) : null;
+  const end =
+    made !== null && typeof made !== "function"
+      ? ({ outcome: "unconfirmed", says: `Not confirmed: ${made.message}` } as const)
+      : followed;
   const ended = await transition(
     deps,
     request.id,
@@ -106,7 +100,7 @@ async function verify(acting: Acting, verifying: Verifying): Promise<void> {
           });
         if (next.state === "done") await markLater(deps, tx, next);
         if (next.state === "done") await endDuplicatesLater(deps, tx, next);
-        return next.state === "done" && made !== null && !isRefusal(made) ? activate(deps, tx, next, made) : null;
+        return next.state === "done" && typeof made === "function" ? made(tx, next) : null;
       },
     },
   );
@@ -190,9 +184,9 @@ async function followOne(acting: Acting, goal: Goal, { request, signal, progress
     return other === null ? outcome : { ...outcome, says: `${outcome.says} ${other}` };
   }
   if (goal.kind === "effect") return followEffect(deps, request, goal, { signal, progress });
-  if (goal.kind === "procedure") return followProcedure(deps, request, signal);
-  if (goal.kind === "canary") return followCanary(deps, request, signal);
-  if (goal.kind === "access") return followAccess(deps, goal, signal);
+  if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
+  if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
+  if (goal.kind === "access") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);
   if (cluster === null) return { kind: "aborted", says: `Cluster ${goal.object.cluster} is no longer configured.` };
   if (goal.kind === "endpoints") return followEndpoints(cluster, goal, { clock: deps.clock, signal });
@@ -208,7 +202,11 @@ async function followOne(acting: Acting, goal: Goal, { request, signal, progress
     ? followSet(cluster, goal, { clock: deps.clock, signal, progress })
     : cluster.follow(goal, signal, progress));
   if (goal.kind === "complete" && goal.validates !== undefined)
-    return followResult(acting, { job: goal.object, dataset: goal.validates, ended: outcome, signal });
+    return goalWatcher(deps, "validation")(
+      acting,
+      { job: goal.object, dataset: goal.validates, ended: outcome },
+      { request, signal },
+    );
   if (goal.kind !== "present" || outcome.kind !== "reached") return outcome;
   return stillSo(cluster, request.plan, goal, clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? []);
 }

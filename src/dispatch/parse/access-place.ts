@@ -1,12 +1,13 @@
 // Where access is asked for: a namespace or a whole cluster. It is found by the bot's own right, since whoever asks has none there yet.
-import { nearest } from "../../core/text/nearest.ts";
-import type { Target } from "../../core/verbs/params.ts";
+
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { isBuiltInKind, meansNamespace } from "./kind-words.ts";
 import { noSuchCluster } from "./not-found.ts";
-import type { Wanted } from "./resolve.ts";
 import { readTarget } from "./target.ts";
+import type { Wanted } from "./target-query.ts";
 
 /** What was said of the place; null where nothing was. */
 interface Said {

@@ -1,6 +1,7 @@
 // A command put together again from what was understood of it.
-import type { AnyAction } from "../../core/verbs/action.ts";
+
 import type { Request } from "../../core/records/request.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-words.ts";
 import { endOf, inQuotes } from "./last-word.ts";
 import { flagName } from "./usage.ts";

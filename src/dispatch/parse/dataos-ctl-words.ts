@@ -1,6 +1,7 @@
 // The words and flags of `dataos-ctl`. Source: dataos.info, interfaces/cli: the groups get, resource and runtime.
-import { nearest } from "../../core/text/nearest.ts";
+
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 
 const verbs: readonly string[] = [
   ...["get", "details", "runtime", "log", "schedules", "apply", "delete"],

@@ -5,8 +5,8 @@ import type { FieldConflict } from "../../core/refusal.ts";
 import { managerWords } from "../../kubernetes/field-managers.ts";
 import type { Deps } from "../deps.ts";
 import { commandText } from "./command-text.ts";
-import type { Parsed } from "./parse.ts";
-import type { PlaceContext } from "./resolve.ts";
+import type { Parsed } from "./parsed.ts";
+import type { PlaceContext } from "./target-query.ts";
 
 const reasonField = {
   ...{ name: "reason", label: "Reason", hint: "Approvers read it", optional: true, choices: [] },

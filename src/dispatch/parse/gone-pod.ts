@@ -1,11 +1,12 @@
 // A pod that is gone may still be meant: its log may be kept elsewhere.
-import type { Target } from "../../core/verbs/params.ts";
+
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
 import { isPodKind } from "./kind-words.ts";
-import type { Wanted } from "./resolve.ts";
 import type { TargetParts } from "./target.ts";
+import type { Wanted } from "./target-query.ts";
 
 /** null where the words can't mean exactly one pod, or the verb works on live ones only. */
 export async function gonePod(

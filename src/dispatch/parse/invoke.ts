@@ -1,18 +1,19 @@
 // From parsed words to an invocation: targets resolved, arguments read, and the form of it that is stored and run again.
 
-import type { AnyAction } from "../../core/verbs/action.ts";
 import { textAt } from "../../core/json/json.ts";
 import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import { type Param, readArgs, type Target } from "../../core/verbs/params.ts";
-import type { Invocation } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { type Param, readArgs, type Target } from "../../core/verbs/params.ts";
 import { findPlace } from "./access-place.ts";
 import { commandText } from "./command-text.ts";
 import { backToText, isText } from "./last-word.ts";
-import type { Parsed } from "./parse.ts";
-import { type PlaceContext, resolveTarget } from "./resolve.ts";
+import type { Parsed } from "./parsed.ts";
+import { resolveTarget } from "./resolve.ts";
 import { readTarget } from "./target.ts";
+import type { PlaceContext } from "./target-query.ts";
 import { exampleText, type Incomplete, needsTarget, needsWords, withWholeCommand } from "./whole-command.ts";
 
 export interface Invoked {

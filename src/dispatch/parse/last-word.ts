@@ -1,8 +1,9 @@
 // A text that may end with a target: `search timeout checkout`. Whether its last word names one, only the clusters know.
-import type { AnyAction } from "../../core/verbs/action.ts";
-import type { TargetSpec } from "../../core/verbs/params.ts";
+
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { TargetSpec } from "../../core/verbs/params.ts";
 import { withoutQuotes } from "./as-typed.ts";
 import { nameAndTarget } from "./name-and-target.ts";
 

@@ -1,7 +1,9 @@
 // A command with its wrong flag put right, or left out.
-import { escapedText } from "../../core/verbs/command-text.ts";
+
 import { isRefusal, type WrongFlag } from "../../core/refusal.ts";
-import { type Parsed, parse, type Verbs } from "./parse.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { parse } from "./parse.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
 import { plainText } from "./words.ts";
 
 interface Mended {

@@ -1,6 +1,6 @@
 // A command with another value in the place of the one that a refusal names.
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Parsed } from "./parse.ts";
+import type { Parsed } from "./parsed.ts";
 import { nameOfWord } from "./usage.ts";
 
 type Values = Readonly<Record<string, string | null>>;

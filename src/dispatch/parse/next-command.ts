@@ -1,12 +1,14 @@
 // The last look at the refusal of a typed command: where the person can mend it, it ends with that command, mended.
-import { commandsIn, orCommands } from "../../core/verbs/command-text.ts";
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { commandsIn, orCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-words.ts";
 import { commandText } from "./command-text.ts";
 import { withFlagMended } from "./mended-flag.ts";
 import { isName, longestCommand, withValueMended, withValues, withWrongNamed } from "./mended-value.ts";
-import { type Parsed, parse, type Verbs } from "./parse.ts";
+import { parse } from "./parse.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
 import { isRight } from "./place-words.ts";
 import { plainText } from "./words.ts";
 

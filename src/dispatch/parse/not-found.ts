@@ -1,13 +1,14 @@
 // What a person reads when a target's words mean nothing, or several things: what was meant is offered, never guessed.
-import { orCommands } from "../../core/verbs/command-text.ts";
+
 import { fullName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
-import { nearest } from "../../core/text/nearest.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
 import { isPodKind } from "./kind-words.ts";
-import type { Wanted } from "./resolve.ts";
 import type { TargetParts } from "./target.ts";
+import type { Wanted } from "./target-query.ts";
 
 /** So many choices fit a menu that somebody reads. */
 const mostChoices = 20;

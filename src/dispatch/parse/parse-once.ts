@@ -1,6 +1,7 @@
 // What was typed, taken apart once: many people ask the same short thing, such as `status`, again and again.
 import type { Refusal } from "../../core/refusal.ts";
-import { type Parsed, parse, type Verbs } from "./parse.ts";
+import { parse } from "./parse.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
 
 const mostTexts = 500;
 const longestText = 80;

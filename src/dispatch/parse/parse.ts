@@ -1,17 +1,18 @@
 // From a command's text to the verb and what was typed for each of its parameters.
 
-import { reasonAfter } from "../../core/verbs/reason.ts";
-import type { AnyAction } from "../../core/verbs/action.ts";
-import { orCommands } from "../../core/verbs/command-text.ts";
-import { nearest } from "../../core/text/nearest.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { reasonAfter } from "../../core/verbs/reason.ts";
 import { toldWords, verbNamed } from "../../core/verbs/verb-words.ts";
 import { asTypedParam, flagsApart } from "./as-typed.ts";
 import { commandText } from "./command-text.ts";
 import { fromDataosCtl } from "./dataos-ctl.ts";
 import { habitOf } from "./habits.ts";
 import { lastWordApart } from "./last-word.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
 import { isRight, placeWords } from "./place-words.ts";
 import { proseApart, proseParam, withBareFlag } from "./prose.ts";
 import { questionAsCommand } from "./question.ts";
@@ -19,20 +20,6 @@ import { readFlags } from "./read-flags.ts";
 import { checkRepeatedFlags } from "./repeated-flag.ts";
 import { withRunbook } from "./run-words.ts";
 import { plainText, splitWords } from "./words.ts";
-
-export interface Parsed {
-  readonly action: AnyAction;
-  /** Parameter → text as typed. Switches that were given hold "". */
-  readonly typed: Readonly<Record<string, string>>;
-  readonly reason: string | null;
-  readonly dryRun: boolean;
-  readonly share: boolean;
-  /** kubectl's `--cluster` and `-n`, for targets that leave them out. */
-  readonly cluster: string | null;
-  readonly namespace: string | null;
-}
-
-export type Verbs = ReadonlyMap<string, AnyAction>;
 
 export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   const text = plainText(slackText);

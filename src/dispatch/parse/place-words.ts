@@ -1,6 +1,7 @@
 // Which of a command's words stands for which parameter.
-import type { AnyAction } from "../../core/verbs/action.ts";
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-words.ts";
 import { readTarget } from "./target.ts";

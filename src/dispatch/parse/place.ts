@@ -1,13 +1,13 @@
 // What the channel or thread adds to a command: the objects that the thread is about, the channel's defaults.
 
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Origin } from "../../core/ports/surface.ts";
 import type { Service } from "../../core/records/incident.ts";
 import { serviceText } from "../../core/records/incident.ts";
-import type { ObjectRef } from "../../core/kube/kube.ts";
 import { changedObjects } from "../../core/records/plan.ts";
-import type { Origin } from "../../core/ports/surface.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import type { PlaceContext } from "./resolve.ts";
+import type { PlaceContext } from "./target-query.ts";
 
 export async function placeContext(
   deps: Pick<Deps, "store" | "config">,

@@ -1,6 +1,7 @@
 // People's own words, such as a note: quotes and dashes in them are text. Only the verb's own flags are taken out.
-import type { AnyAction } from "../../core/verbs/action.ts";
+
 import { nearest } from "../../core/text/nearest.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Apart } from "./as-typed.ts";
 import { withoutQuotes } from "./as-typed.ts";
 import { flagName } from "./usage.ts";

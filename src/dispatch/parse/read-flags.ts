@@ -1,7 +1,8 @@
 // The flags among a command's words, and the words that are none.
-import type { AnyAction } from "../../core/verbs/action.ts";
-import { nearest } from "../../core/text/nearest.ts";
+
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { flagHabits } from "./habits.ts";
 import { commonFlags, flagName, nameOfWord } from "./usage.ts";
 

@@ -1,9 +1,10 @@
 // Refuses a flag that takes one value and got several, and offers the command with each of them.
-import { orCommands } from "../../core/verbs/command-text.ts";
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-words.ts";
-import type { Parsed } from "./parse.ts";
+import type { Parsed } from "./parsed.ts";
 import { isRight } from "./place-words.ts";
 import type { Flags } from "./read-flags.ts";
 import { readTarget } from "./target.ts";

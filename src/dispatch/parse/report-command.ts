@@ -1,8 +1,10 @@
 // Which commands the bot may type by itself: whole ones that read.
+
+import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
-import { isRefusal } from "../../core/refusal.ts";
-import { parse, type Verbs } from "./parse.ts";
+import { parse } from "./parse.ts";
+import type { Verbs } from "./parsed.ts";
 import { isRight } from "./place-words.ts";
 
 /** Null, or why not in a sentence. */

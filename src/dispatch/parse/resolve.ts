@@ -1,40 +1,20 @@
 // From the words of a target to the one object that is meant: given, from the thread, from the channel, or by being unique.
 
-import { chosenBy } from "../../kubernetes/chosen-by.ts";
-import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { Kind, ObjectRef } from "../../core/kube/kube.ts";
 import { resourceName } from "../../core/kube/kube.ts";
-import type { Target, TargetSpec } from "../../core/verbs/params.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { Cluster, ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Target, TargetSpec } from "../../core/verbs/params.ts";
+import { chosenBy } from "../../kubernetes/chosen-by.ts";
 import { gonePod } from "./gone-pod.ts";
 import { withHabit } from "./habits.ts";
 import { isBuiltInKind } from "./kind-words.ts";
 import { ambiguous, noSuchCluster, notFound, wrongKind } from "./not-found.ts";
 import { findScope, saysCluster, theCluster } from "./scope.ts";
 import { readTarget, type TargetParts } from "./target.ts";
-
-/** What the place where it was said adds to what was said. */
-export interface PlaceContext {
-  /** The objects that the thread is about. */
-  readonly objects: readonly ObjectRef[];
-  /** The incident's, as a target is typed. */
-  readonly service?: string;
-  readonly cluster: string | null;
-  readonly namespace: string | null;
-}
-
-export interface Wanted {
-  readonly verb: string;
-  readonly text: string | undefined;
-  readonly cluster: string | null;
-  readonly namespace: string | null;
-  readonly spec: TargetSpec;
-  readonly context: PlaceContext;
-  /** The whole command with the target left open, for choices. */
-  readonly commandWith: (target: string) => string;
-}
+import type { Wanted } from "./target-query.ts";
 
 export async function resolveTarget(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal> {
   if (wanted.text === undefined && wanted.spec.scope !== "object" && wanted.namespace !== null)

@@ -1,9 +1,11 @@
 // `get operator`, and `apply` of an operator's manifest: a system's verb by another spelling, only where that system is configured.
-import type { AnyAction } from "../../core/verbs/action.ts";
+
 import type { CommandInput } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
-import { type Parsed, parse, type Verbs } from "./parse.ts";
+import { parse } from "./parse.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
 
 type Known = Pick<Deps, "verbs" | "systems" | "manifests">;
 

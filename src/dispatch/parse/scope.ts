@@ -1,11 +1,12 @@
 // Targets that are no object: a cluster alone, or a namespace.
-import type { Target } from "../../core/verbs/params.ts";
+
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { meansNamespace } from "./kind-words.ts";
 import { noSuchNamespace } from "./not-found.ts";
-import type { Wanted } from "./resolve.ts";
 import type { TargetParts } from "./target.ts";
+import type { Wanted } from "./target-query.ts";
 
 /** null when the words mean an object. A single word may name a cluster or a namespace: those come before workloads. */
 export async function findScope(

@@ -3,7 +3,8 @@
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
 import { isBuiltInKind } from "./kind-words.ts";
-import { type Parsed, parse, type Verbs } from "./parse.ts";
+import { parse } from "./parse.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
 import { readTarget } from "./target.ts";
 
 /** A whole command. A word that still holds a `{{placeholder}}` counts as right. */

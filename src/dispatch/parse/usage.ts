@@ -1,7 +1,8 @@
 // Usage lines and the catalogue of verbs, generated from the actions themselves.
+
+import type { VerbEntry } from "../../core/ports/requests.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Param } from "../../core/verbs/params.ts";
-import type { VerbEntry } from "../../core/ports/requests.ts";
 import { verbWord } from "../../core/verbs/verb-words.ts";
 
 /** Flags that every verb of a kind takes. */

@@ -1,11 +1,13 @@
 // What somebody reads who left a word out, or typed a wrong one: the whole command, with what they typed and, for the rest, what an example has.
+
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { commandsIn } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-words.ts";
-import { type Parsed, parse } from "./parse.ts";
+import { parse } from "./parse.ts";
+import type { Parsed } from "./parsed.ts";
 import { nameOfWord } from "./usage.ts";
 
 /** `typed` holds what was found since, such as the object that the thread is about. */

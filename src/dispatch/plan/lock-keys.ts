@@ -1,8 +1,8 @@
 // What a plan works on, as keys of locks and of turns.
 
 import { changeView } from "../../changes/view.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import { fullName } from "../../core/kube/kube.ts";
+import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 

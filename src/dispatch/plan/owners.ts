@@ -1,20 +1,21 @@
 // Before any change: would the object's owner revert it? An object that names no owner costs no call.
 
-import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";
-import type { Live } from "../../kubernetes/live/live.ts";
-import type { Asking } from "../../core/verbs/action.ts";
-import { releaseIn } from "../../core/records/helm.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
-import { durationText } from "../../core/verbs/params.ts";
-import { objectChanges, type Plan, type PreviewedChange } from "../../core/records/plan.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claims.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";
 import { meaningOf } from "../../kubernetes/normalise.ts";
 
 /** A change that lasts longer can still help, so it only gets a note. */

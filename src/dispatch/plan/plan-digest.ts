@@ -1,13 +1,15 @@
 // What of a plan carries meaning: the content of its digest.
+
+import type { Identities } from "../../changes/change-view.ts";
 import { effectGoalContent } from "../../changes/effect.ts";
 import { identityOf, sealText } from "../../changes/object-content.ts";
-import { changeView, type Identities } from "../../changes/view.ts";
-import type { PlannedAccess } from "../../core/records/access.ts";
+import { changeView } from "../../changes/view.ts";
 import { type Digest, digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
-import type { Goal, Invocation, PlannedChange } from "../../core/records/plan.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { PlannedAccess } from "../../core/records/access.ts";
+import type { Goal, Invocation, PlannedChange } from "../../core/records/plan.ts";
 import type { PlannedEnd } from "../../core/records/timed.ts";
 
 export interface Meaning {

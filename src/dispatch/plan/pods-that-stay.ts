@@ -1,18 +1,14 @@
 // Which ready pods a new pod template replaces: going back from a rollout that is stuck leaves those that never went.
-import { listRevisions } from "../../kubernetes/live/revisions.ts";
+
 import { mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import {
-  type ObjectChange,
-  objectChanges,
-  type PlannedChange,
-  type PreviewedChange,
-  withObjects,
-} from "../../core/records/plan.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type PlannedChange, withObjects } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { withoutHash } from "../../kubernetes/history.ts";
+import { listRevisions } from "../../kubernetes/live/revisions.ts";
 import { sameMeaning } from "../../kubernetes/normalise.ts";
 
 const rolled: ReadonlySet<string> = new Set(["Deployment", "StatefulSet"]);

@@ -2,35 +2,36 @@
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { asApproved } from "../../changes/bound.ts";
+import type { Identities } from "../../changes/change-view.ts";
 import { systemKey } from "../../changes/effect.ts";
-import { changeView, type Identities } from "../../changes/view.ts";
-import type { AnyAction, Asking } from "../../core/verbs/action.ts";
+import { changeView } from "../../changes/view.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import { noSpans } from "../../core/ports/spans.ts";
 import { membershipIn } from "../../core/records/membership.ts";
+import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
 import {
   type Change,
   type Draft,
   effectChanges,
-  type ObjectChange,
   objectChanges,
   type Plan,
   type PlannedChange,
-  type PreviewedChange,
 } from "../../core/records/plan.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
-import type { Ports } from "../../core/ports/index.ts";
-import { noSpans } from "../../core/ports/spans.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { meaningFor } from "../../kubernetes/normalise.ts";
-import { whyNoToken } from "../../features/access/make-token.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import { podsOf, stayingNotes, trueOf, whicheverAreReady } from "./pods-that-stay.ts";
 import { throughRollouts } from "./through-rollouts.ts";
+import { whyNoToken } from "./token-right.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 

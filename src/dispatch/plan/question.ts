@@ -1,19 +1,21 @@
 // What is asked of the policy: about a plan with all its objects, or about the scope of a read.
 
 import { questionOf } from "../../approvals/policy/question.ts";
+import type { Where } from "../../changes/change-view.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied.ts";
-import { changeView, type Where } from "../../changes/view.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
-import type { AnyAction, SystemPlace } from "../../core/verbs/action.ts";
-import { releaseIn } from "../../core/records/helm.ts";
-import type { Target } from "../../core/verbs/params.ts";
+import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { type Invocation, objectChanges, type Plan, procedureIn } from "../../core/records/plan.ts";
 import { type Asker, askerOf, type Place, type Question, type StepQuestion } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { type Invocation, objectChanges, type Plan, procedureIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { SystemPlace } from "../../core/verbs/context.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { stepQuestions, typedPlacesOf } from "./step-questions.ts";
 

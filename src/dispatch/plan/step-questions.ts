@@ -2,9 +2,9 @@
 
 import { withTypedPlaces } from "../../changes/implied.ts";
 import { placesOfSteps } from "../../changes/procedure.ts";
+import { backAt } from "../../core/cron/times.ts";
 import type { Place, StepQuestion } from "../../core/policy/policy.ts";
 import type { ApprovedStep, ProcedureChange } from "../../core/records/procedure.ts";
-import { backAt } from "../../core/cron/times.ts";
 
 export function stepQuestions(procedure: ProcedureChange): readonly StepQuestion[] {
   const { runbook, repeat, steps } = procedure;

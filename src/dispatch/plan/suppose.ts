@@ -1,8 +1,8 @@
 // What nobody has asked for yet, as the bot would ask the policy about it: for `can-i`, `freezes`, `policy why` and cases.
 import { type Asked, questionOf } from "../../approvals/policy/question.ts";
+import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import type { Place, Question } from "../../core/policy/policy.ts";
 import { aboutPlan, alsoAsked, inSystem } from "./question.ts";
 import { supposedChange } from "./supposed-change.ts";
 import { supposedGrant } from "./supposed-grant.ts";

@@ -1,8 +1,8 @@
 // What a change would ask the policy, as far as the verb's definition tells without a plan.
 import { countsAsApply, withTypedPlaces } from "../../changes/implied.ts";
-import type { AnyAction } from "../../core/verbs/action.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import type { Implied, Place, Question } from "../../core/policy/policy.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 
 type Definition = Pick<AnyAction, "name" | "intent" | "access">;
 

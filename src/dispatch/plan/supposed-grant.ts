@@ -3,12 +3,13 @@ import type { Asked } from "../../approvals/policy/question.ts";
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { type GrantKinds, grantChanges } from "../../changes/grants/grant-objects.ts";
 import { credentialFor } from "../../changes/grants/grant-time.ts";
-import type { AccessConfig, PlannedAccess, RoleConfig } from "../../core/records/access.ts";
 import { asClusterName, asHumanId, type RequestId } from "../../core/ids.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
+import type { AccessConfig, PlannedAccess, RoleConfig } from "../../core/records/access.ts";
 import { membershipChange } from "../../core/records/membership.ts";
-import type { Plan, PlannedChange, PreviewedChange } from "../../core/records/plan.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
 /** Where no role of the catalogue is named, it is one that nothing is known of. */

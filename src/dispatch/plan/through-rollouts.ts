@@ -1,7 +1,16 @@
 // Makes any plan that changes a Deployment name and follow the Rollouts that run its pods, whichever verb made it.
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
-import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
+
 import { goalOf } from "../../changes/drafts/argo-rollout.ts";
+import { rolloutOf } from "../../changes/drafts/rollout.ts";
+import { numberAt } from "../../core/json/json.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { type Draft, type Goal, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import {
   checkWithoutRollouts,
@@ -10,13 +19,6 @@ import {
   listReferringRollouts,
   refersTo,
 } from "../../kubernetes/live/workload-ref.ts";
-import { numberAt } from "../../core/json/json.ts";
-import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import { type Draft, type Goal, objectChanges, type PlannedChange, type PreviewedChange } from "../../core/records/plan.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
-import { fieldDifferences } from "../../kubernetes/diff.ts";
 
 /** The same draft where no Rollout refers to a changed Deployment. */
 export async function throughRollouts(

@@ -1,11 +1,12 @@
 // Reads the objects that a command names and its plan does not change. The policy is asked about them too.
-import { readLive } from "../../kubernetes/live/live.ts";
-import type { AnyAction } from "../../core/verbs/action.ts";
+
 import { fullName, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
-import { changedObjects, type Plan, type TypedObject } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import { changedObjects, type Plan, type TypedObject } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { imagesIn } from "../../kubernetes/images-in.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
 
 export async function typedObjectsOf(
   clusters: Clusters,

@@ -1,11 +1,11 @@
 // A plan with what people may see of its objects, beside what is compared and sent.
 
 import { asShown } from "../../changes/release.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
-import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
 import { secretValuesIn } from "../../kubernetes/redact-values.ts";
 
 /**

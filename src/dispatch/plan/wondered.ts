@@ -1,15 +1,16 @@
 // `can-i` and `freezes`: the question that the bot would ask the policy about a command that nobody has typed yet.
-import { placesOfChange } from "../../changes/object-places.ts";
+
 import { boundRules } from "../../changes/grants/catalogue-role.ts";
-import { readLive } from "../../kubernetes/live/live.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
-import type { AccessConfig } from "../../core/records/access.ts";
-import type { Target } from "../../core/verbs/params.ts";
+import { placesOfChange } from "../../changes/object-places.ts";
 import type { Person } from "../../core/person.ts";
 import { type Asker, askerOf, type Place, type Question } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Wondered } from "../../core/ports/requests.ts";
+import type { AccessConfig } from "../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
 import { suppose } from "./suppose.ts";
 

@@ -1,8 +1,8 @@
 // The incident of a command's channel. The store may be what is down, so reads go on with what was last known.
 
-import type { Incident } from "../../core/records/incident.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
-import { mostOngoing } from "../../features/incidents/model/open.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { mostOngoing } from "../../core/records/incident.ts";
 import type { Deps } from "../deps.ts";
 
 export interface OfChannel {
@@ -38,3 +38,21 @@ export async function incidentForCommand(
     over.abort();
   }
 }
+
+/** What these answer is about the asker, or repeats the channel. */
+const personal: readonly string[] = [
+  "help",
+  "whoami",
+  "can-i",
+  "approvals",
+  "grants",
+  "followups",
+  "delegations",
+  "reviews",
+  "incident timeline",
+  "incident report",
+  "incident report versions",
+  "incidents",
+];
+
+export const isAnsweredToAll = (verb: string): boolean => !personal.includes(verb);

@@ -1,21 +1,21 @@
 // Commands that name a private request or incident, or are typed in the channel of one.
 
-import { readIncidentId } from "../../commands/incidents/params.ts";
-import type { Asking } from "../../core/verbs/action.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Reply } from "../../core/ports/surface.ts";
+import { readIncidentId } from "../../core/records/incident.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { notice } from "../../features/incidents/model/words.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
-import type { Parsed } from "../parse/parse.ts";
-import { portsWithRequests } from "./read-ports.ts";
+import type { Parsed } from "../parse/parsed.ts";
+import { returnsRequests } from "./read-ports.ts";
 import { Sight } from "./sight.ts";
 import { belongsTo } from "./words.ts";
 
 /** The id of a schedule's run is that of its request with a number. */
-function requestsIn({ action, typed }: Parsed): readonly string[] {
-  if (!action.needs.some((port) => portsWithRequests.includes(port))) return [];
+function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): readonly string[] {
+  if (!action.needs.some((port) => returnsRequests(deps, port))) return [];
   // Any seven letters can be an id. A read must not wait for the store because of them, and its ports hide the request anyway.
   return Object.entries(typed).flatMap(([key, text]) =>
     action.params[key]?.target !== undefined || (action.kind === "read" && !/^r-/i.test(text))
@@ -26,7 +26,7 @@ function requestsIn({ action, typed }: Parsed): readonly string[] {
 
 /** A sentence about the private request that the command names and must not show; else null. */
 export async function hiddenIn(deps: Deps, parsed: Parsed, asking: Asking): Promise<string | null> {
-  const ids = requestsIn(parsed);
+  const ids = requestsIn(deps, parsed);
   if (ids.length === 0) return null;
   // A change gets a card, which is public unless it is requested in the incident's channel.
   const reader = parsed.action.kind === "change" ? { ...asking, isShared: true } : asking;
@@ -43,18 +43,15 @@ export function withoutDetails(reply: Reply, verb: string, hidden: string): Repl
 }
 
 /** For the details of a command's audit record: they keep its words out of the audit channel and of `audit`. */
-export async function privacyOf(
-  { store: { incidents } }: Deps,
-  parsed: Parsed,
-  channelId: string,
-): Promise<JsonObject> {
+export async function privacyOf(deps: Deps, parsed: Parsed, channelId: string): Promise<JsonObject> {
+  const { incidents } = deps.store;
   // The id of a follow-up begins with that of its incident.
   const ofFollowUp = parsed.action.needs.includes("followUps") ? /^(.+)\./.exec(parsed.typed.id ?? "")?.[1] : undefined;
   const named = readIncidentId(parsed.typed.incident ?? ofFollowUp ?? "");
   const [here, meant, requests] = await Promise.all([
     incidents.inChannel(channelId),
     isRefusal(named) ? null : incidents.get(named),
-    incidents.ofPrivate(requestsIn(parsed)),
+    incidents.ofPrivate(requestsIn(deps, parsed)),
   ]);
   const incident = [meant, here].find((one) => one?.isPrivate)?.id ?? [...requests.values()][0];
   if (incident !== undefined) return { incident, isPrivate: true };

@@ -2,13 +2,13 @@
 
 import { diffAttachment } from "../../changes/render/request.ts";
 import type { RequestId } from "../../core/ids.ts";
-import type { Incident } from "../../core/records/incident.ts";
 import type { Message } from "../../core/messages/message.ts";
-import type { OutboxMessage } from "../../core/records/outbox.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf } from "../../core/records/incident.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
-import { channelOf } from "../../features/incidents/model/step.ts";
-import { notice } from "../../features/incidents/model/words.ts";
 import { cardKey, requestOfCard } from "../request/messages.ts";
 import { directKey, isParty } from "./of-request.ts";
 import { belongsTo, idOnly } from "./words.ts";

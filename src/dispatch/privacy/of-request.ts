@@ -1,8 +1,9 @@
 // Whether a request is private, and where its cards are.
-import type { Incident } from "../../core/records/incident.ts";
+
 import type { IncidentReads } from "../../core/ports/incidents.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf } from "../../core/records/incident.ts";
 import type { Request } from "../../core/records/request.ts";
-import { channelOf } from "../../features/incidents/model/step.ts";
 
 /** A request of no incident costs no read. */
 export async function privateIncidentOf(

@@ -1,16 +1,25 @@
 // The ports of a read, without the private requests that its readers must not see. No verb needs to know of privacy.
 import type { Message } from "../../core/messages/message.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import type { Deps } from "../deps.ts";
+import type { Feature } from "../feature.ts";
 import type { Sight } from "./sight.ts";
 
-export const portsWithRequests: readonly (keyof Ports)[] = ["requests", "grants", "breakGlass", "procedures", "audit"];
+const portsWithRequests: readonly (keyof Ports)[] = ["requests", "breakGlass", "audit"];
+
+export function returnsRequests({ features }: Pick<Deps, "features">, port: keyof Ports): boolean {
+  return portsWithRequests.includes(port) || features.some(({ privatePorts }) => privatePorts?.[port] !== undefined);
+}
 
 const namedMost = 20;
 
 /** The ids that lists leave out are added to `left`. */
-export function readPorts(ports: Ports, sight: Sight, left: Set<string>): Ports {
-  const { requests, grants, breakGlass, procedures, audit } = ports;
-  const { runs, schedules } = procedures;
+export function readPorts(
+  { features }: Pick<Deps, "features">,
+  ports: Ports,
+  { sight, left }: { readonly sight: Sight; readonly left: Set<string> },
+): Ports {
+  const { requests, breakGlass, audit } = ports;
   const own = ({ id }: { readonly id: string }) => id;
   const parent = ({ request }: { readonly request: string }) => request;
   const some = async <T>(all: readonly T[], idOf: (one: T) => string, isNamed = true): Promise<readonly T[]> => {
@@ -20,8 +29,14 @@ export function readPorts(ports: Ports, sight: Sight, left: Set<string>): Ports 
   };
   const one = async <T>(found: T | null, idOf: (one: T) => string): Promise<T | null> =>
     found === null ? null : ((await some([found], idOf))[0] ?? null);
+  const wrap = <K extends keyof Ports>({ privatePorts }: Feature, name: K) =>
+    privatePorts?.[name]?.(ports[name], { one, some });
+  const ofFeatures = features.flatMap((feature) =>
+    (Object.keys(feature.privatePorts ?? {}) as (keyof Ports)[]).map((name) => [name, wrap(feature, name)]),
+  );
   return {
     ...ports,
+    ...Object.fromEntries(ofFeatures),
     requests: {
       ...requests,
       get: async (id) => one(await requests.get(id), own),
@@ -33,30 +48,10 @@ export function readPorts(ports: Ports, sight: Sight, left: Set<string>): Ports 
         return some(all, own, filter.states?.includes("done") === false);
       },
     },
-    grants: {
-      ...grants,
-      get: async (id) => one(await grants.get(id), own),
-      list: async (filter) => some(await grants.list(filter), own),
-      temporary: async () => some(await grants.temporary(), own),
-    },
     breakGlass: {
       ...breakGlass,
       reviews: async (limit) => some(await breakGlass.reviews(limit), parent),
       reviewsOf: async (id) => some(await breakGlass.reviewsOf(id), parent),
-    },
-    procedures: {
-      ...procedures,
-      runs: {
-        get: async (id) => one(await runs.get(id), parent),
-        list: async (filter) => some(await runs.list(filter), parent),
-      },
-      results: async (id, person) =>
-        (await one(await runs.get(id), parent)) === null ? [] : procedures.results(id, person),
-      schedules: {
-        ...schedules,
-        get: async (id) => one(await schedules.get(id), own),
-        active: async (limit) => some(await schedules.active(limit), own),
-      },
     },
     audit: { ...audit, search: (question) => audit.search({ ...question, shown: (all) => sight.records(all) }) },
   };

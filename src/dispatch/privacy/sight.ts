@@ -1,10 +1,11 @@
 // What one answer may show of private incidents and their requests.
-import type { Asking } from "../../core/verbs/action.ts";
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
-import { mayKnow } from "../../features/incidents/record/find.ts";
+import { mayKnow } from "./members.ts";
 import { isParty } from "./of-request.ts";
 
 type Reader = Pick<Asking, "person" | "channelId" | "isShared">;

@@ -1,9 +1,10 @@
 // All that people outside a private incident are told of it.
-import type { Incident } from "../../core/records/incident.ts";
+
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { Incident } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
-import { notice } from "../../features/incidents/model/words.ts";
 
 export const belongsTo = (id: string, incident: string): string => `${id} belongs to the private incident ${incident}.`;
 

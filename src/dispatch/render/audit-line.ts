@@ -2,10 +2,10 @@
 
 import { Names } from "../../audit/told/say.ts";
 import { clauseOf, sentence } from "../../audit/told/sentence.ts";
-import type { AuditRecord } from "../../core/records/audit.ts";
 import { textAt } from "../../core/json/json.ts";
 import { type Message, message } from "../../core/messages/message.ts";
-import { notice } from "../../features/incidents/model/words.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 
 export function auditLine(record: AuditRecord): Message {
   const about = record.request === null ? "" : ` ${record.request}`;

@@ -3,8 +3,8 @@
 import { reviewers } from "../../approvals/lifecycle/review.ts";
 import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
 import { untoldWords } from "../../changes/render/untold.ts";
-import type { Review } from "../../core/records/break-glass.ts";
 import { bold, code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
+import type { Review } from "../../core/records/break-glass.ts";
 import { type Request, standingGlass } from "../../core/records/request.ts";
 
 /** Everything that whoever types the confirmation must have read, from the record. */

@@ -1,14 +1,15 @@
 // A plan on its card, for a phone: what changes in a few lines, and the risks that it brings. The form and `request` show all of it.
 
-import { changeView } from "../../changes/view.ts";
-import { moreInDiff, signOf, valueText } from "../../changes/words.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
-import { canaryTerms } from "../../core/records/canary.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+import { changeView } from "../../changes/view.ts";
+import { moreInDiff, signOf, valueText } from "../../changes/words.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Part } from "../../core/messages/message.ts";
-import { objectChanges, type Plan, type PreviewedChange } from "../../core/records/plan.ts";
+import { canaryTerms } from "../../core/records/canary.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
 import { sidesOf } from "../../kubernetes/left-out.ts";
 

@@ -17,8 +17,6 @@ import {
   ticketSpan,
   voteParts,
 } from "../../changes/render/request.ts";
-import { askerName } from "../../core/records/agent.ts";
-import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
@@ -31,12 +29,14 @@ import {
   type Text,
   time,
 } from "../../core/messages/message.ts";
-import { procedureIn } from "../../core/records/plan.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { Standing } from "../../core/ports/requests.ts";
+import { askerName } from "../../core/records/agent.ts";
+import { procedureIn } from "../../core/records/plan.ts";
 import { isOver, type Request, standingVotes } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
-import { stopButton } from "../../features/canary/show.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { stopButton } from "./canary-button.ts";
 import { incidentParts } from "./card-incident.ts";
 import { cardPlanParts } from "./card-plan.ts";
 

@@ -1,6 +1,7 @@
 // What waits for one person, as the one direct message that tells it.
-import { askerName } from "../../core/records/agent.ts";
+
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
+import { askerName } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
 
 /** The address of a message in Slack, or null before it is posted. */

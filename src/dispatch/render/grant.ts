@@ -1,9 +1,9 @@
 // What a grant's holder is told: that it is active, that it ends soon, that it has ended.
 
 import { doneButton, fetchButton, isToFetch } from "../../changes/render/grant.ts";
+import { type Button, code, type Message, message, type Span, time } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { type Button, code, type Message, message, type Span, time } from "../../core/messages/message.ts";
 import { durationText } from "../../core/verbs/params.ts";
 
 /** How much more the button asks for; whoever needs another length types it. */

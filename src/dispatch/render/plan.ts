@@ -3,8 +3,8 @@
 import { rulesWords } from "../../approvals/policy/explain.ts";
 import { diffAttachment, planParts, saidText } from "../../changes/render/request.ts";
 import { type Message, message, type Part } from "../../core/messages/message.ts";
-import type { Plan } from "../../core/records/plan.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
+import type { Plan } from "../../core/records/plan.ts";
 
 export interface WouldBe {
   /** The approvals that are needed, in words. */

@@ -1,6 +1,7 @@
 // Where cards stand: recorded when one was posted, and looked for at the start where a killed process did not come to record it.
-import type { SentMessage } from "../../core/records/outbox.ts";
+
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import type { SentMessage } from "../../core/records/outbox.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardKey, requestOfCard } from "./messages.ts";

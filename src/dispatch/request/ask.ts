@@ -1,28 +1,29 @@
 // Asking: a plan and its decision become a stored request with a card.
 
 import { openRequest } from "../../approvals/lifecycle/open-request.ts";
-import type { Asking } from "../../core/verbs/action.ts";
-import type { Proposing } from "../../core/records/agent.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { newNonce, newRequestId } from "../../core/ids.ts";
+import type { Thread } from "../../core/messages/thread.ts";
 import type { PersonRef } from "../../core/person.ts";
-import type { Plan } from "../../core/records/plan.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { Proposing } from "../../core/records/agent.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { markedAsInDrill } from "../../core/records/plan.ts";
+import type { Request, Under } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Request, Thread, Under } from "../../core/records/request.ts";
-import { markedAsInDrill } from "../../features/incidents/model/drill.ts";
-import { followRequest } from "../../features/access/follow-request.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { endsWithOf } from "../decide/incident-guard.ts";
 import { votersFor } from "../decide/standings.ts";
-import { notAsStep, whyTaken } from "./deployments.ts";
 import type { Deps } from "../deps.ts";
-import { endsWithOf } from "../../features/incidents/record/bound.ts";
-import { postTo } from "../../features/incidents/record/store-step.ts";
+import { onTransition } from "../hooks.ts";
 import { isFirst } from "../once.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { inRoomOf, privateIncidentOf } from "../privacy/of-request.ts";
 import { idOnly } from "../privacy/words.ts";
 import { askedBefore, waitingBy } from "./asked-before.ts";
+import { notAsStep, whyTaken } from "./deployments.ts";
 import { duplicatedBy, isStricter } from "./duplicates.ts";
 import { asProposed, proposedBefore } from "./proposals.ts";
 import { refreshCard } from "./refresh-card.ts";
@@ -125,7 +126,7 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
     if (hiding !== null && requirement !== null)
       await tx.outbox.put(postTo(deps.channels.approvals, `private:${request.id}`, idOnly(request.id, hiding.id)));
     await follow(deps, tx, request, opened.effects);
-    await followRequest(deps, tx, request);
+    await onTransition(deps, tx, request);
     return request;
   });
   if ("first" in stored && asked.proposal !== undefined) {

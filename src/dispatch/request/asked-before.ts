@@ -1,11 +1,12 @@
 // The same command typed again, as people do when Slack says that the first one failed: it means the request that is there.
 
-import { canonicalJson } from "../../core/json/digest.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import { changedObjects, objectChanges, type PreviewedChange, shownOf } from "../../core/records/plan.ts";
 import type { RequestReads } from "../../core/ports/store.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { changedObjects, objectChanges, shownOf } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { undated } from "../../kubernetes/history.ts";

@@ -1,14 +1,15 @@
 // A ring is due: who can help is looked up now, and of them those who are to be asked are asked.
 
+import type { Ring } from "../../approvals/lifecycle/events.ts";
+import { readRingJob } from "../../approvals/lifecycle/rings.ts";
+import { type ShiftsByGroup, whomToAsk } from "../../approvals/lifecycle/whom-to-ask.ts";
 import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own.ts";
-import { type Ring, readRingJob } from "../../approvals/lifecycle/rings.ts";
-import { type ShiftsByGroup, whomToAsk } from "../../approvals/lifecycle/whom-to-ask.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { type Request, standingVotes } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { isDeactivated } from "../deactivated.ts";
 import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";

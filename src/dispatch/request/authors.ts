@@ -1,11 +1,11 @@
 // Who wrote the manifest that came along, or triggered the deployment.
 
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
-import type { Plan } from "../../core/records/plan.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { whoTriggered } from "./deployments.ts";
 import type { Deps } from "../deps.ts";
+import { whoTriggered } from "./deployments.ts";
 
 /** Everybody but the requester; who is not known, or no member, could not be kept from countersigning. */
 export async function authorsOf(

@@ -1,13 +1,14 @@
 // What a card says of who is still needed: what is missing, who is on shift of them, and who else can.
+
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import type { ShiftsByGroup } from "../../approvals/lifecycle/whom-to-ask.ts";
 import { inAnotherWay, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { groupsOf } from "../../approvals/quorum/quorum.ts";
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { whoCanWords } from "../../approvals/quorum/who-can.ts";
-import type { ShiftsByGroup } from "../../approvals/lifecycle/whom-to-ask.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Standing } from "../../core/ports/requests.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
 

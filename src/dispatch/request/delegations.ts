@@ -1,12 +1,13 @@
 // Delegations made and taken back: the record, the row and what both people read, in one transaction.
-import { type Delegation, isInForce } from "../../core/records/delegation.ts";
+
 import { newDelegationId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { isHuman, type Person, refOf } from "../../core/person.ts";
 import type { Delegations, Lend } from "../../core/ports/delegations.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import { type Delegation, isInForce } from "../../core/records/delegation.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { append } from "../append.ts";
 import type { Deps } from "../deps.ts";
 import { plainEvent } from "../record.ts";

@@ -1,9 +1,10 @@
 // What the stored requests say about a waiting deployment: who triggered it, and whether it is decided.
+
+import type { RequestReads } from "../../core/ports/store.ts";
 import type { TriggeredBy } from "../../core/records/ci.ts";
 import { effectChanges } from "../../core/records/plan.ts";
-import type { RequestReads } from "../../core/ports/store.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 
 type Reads = Pick<RequestReads, "list">;
 

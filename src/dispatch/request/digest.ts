@@ -3,8 +3,8 @@
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Digested, Job, Tx } from "../../core/ports/store.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";

@@ -1,12 +1,12 @@
 // The approvers of a private request get its card in a direct message, since they may be outside the incident.
 
+import { notice } from "../../core/messages/notice.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
-import { notice } from "../../features/incidents/model/words.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { postTo } from "../../features/incidents/record/store-step.ts";
 import { cardOf } from "./messages.ts";
 import { haltOver } from "./on-hold.ts";
 

@@ -2,11 +2,11 @@
 
 import { reachesPlan } from "../../approvals/policy/break-glass.ts";
 import { covers } from "../../approvals/policy/steps.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { changedObjects } from "../../core/records/plan.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
 import type { RequestReads, Tx } from "../../core/ports/store.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { changedObjects } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { waiting } from "./asked-before.ts";

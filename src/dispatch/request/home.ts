@@ -1,17 +1,16 @@
 // App Home: what waits for this person, what they asked for, what they may for a while, and what is temporary.
 
-import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { lookingParts, stateIcons, stateOf } from "../../changes/render/request.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
 import { code, type Icon, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import { askerOf } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { waitingOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
-import { incidentHomeParts } from "../../features/incidents/record/home.ts";
 import { directKey } from "../privacy/of-request.ts";
 import { Sight } from "../privacy/sight.ts";
 import { idOnly } from "../privacy/words.ts";
@@ -46,8 +45,10 @@ export async function home(deps: Deps, person: Person): Promise<Message> {
     pending.filter(({ id }) => !unseen.has(id)),
   );
   const hidden = whyHidden(deps, person, "approvals");
+  const mayRead = (verb: string): boolean => whyHidden(deps, person, verb) === null;
+  const ofFeatures = await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayRead) ?? []));
   const parts: Part[] = [
-    ...(await incidentHomeParts(deps, whyHidden(deps, person, "incident show") === null)),
+    ...ofFeatures.flat(),
     ...section(
       "Waiting for me",
       [...forMe.slice(0, waitingMost).flatMap((one) => waitingParts(deps, one)), ...uncounted(forMe.length)],
@@ -82,7 +83,7 @@ async function generalParts(deps: Deps, person: Person): Promise<readonly Part[]
 }
 
 /** Everybody has a Home: what is not about the person it shows to those alone whom a rule lets read the same. null: to this one. */
-function whyHidden(deps: Deps, person: Person, verb: "approvals" | "temp" | "incident show"): string | null {
+function whyHidden(deps: Deps, person: Person, verb: string): string | null {
   const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: askerOf(person) });
   return decision.kind === "deny" ? `Not shown: ${decision.reason}` : null;

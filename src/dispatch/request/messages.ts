@@ -1,13 +1,13 @@
 // What people are told of a request, as messages for the outbox: pure, so that whoever stores a step stores these with it.
 
 import type { Effect } from "../../approvals/lifecycle/events.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
-import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { isCovered, isOver, type Request } from "../../core/records/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 import { commandText } from "../parse/command-text.ts";
 import { askingMessage, unansweredMessage } from "../render/asking.ts";

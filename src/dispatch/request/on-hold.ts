@@ -1,12 +1,13 @@
 // What a halt means for a request: told wherever the request is shown, from the moment of the halt until the next start.
-import { type HaltSetting, haltWords } from "../../core/records/halt.ts";
+
 import { isJsonObject, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { PersonRef } from "../../core/person.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
-import { changesOnlySettings } from "../../core/records/plan.ts";
+import type { PersonRef } from "../../core/person.ts";
 import type { Store } from "../../core/ports/store.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type HaltSetting, haltWords } from "../../core/records/halt.ts";
+import { changesOnlySettings } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 
 type Settings = Pick<Store, "settings">;

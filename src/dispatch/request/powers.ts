@@ -1,9 +1,9 @@
 // Decides a relaxed request again while it waits: at each vote, and when its incident changes.
 
 import { powersAfter } from "../../approvals/lifecycle/powers.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isCovered } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "./transition.ts";

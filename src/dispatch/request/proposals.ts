@@ -1,9 +1,15 @@
 // What agents have proposed before: a key finds its plan again, a loop stays one card, and one person's cards are limited.
 
-import { type AgentsConfig, agentsOff, type ProposalKey, type Proposing, proposalsOf } from "../../core/records/agent.ts";
 import type { RequestReads, Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import {
+  type AgentsConfig,
+  agentsOff,
+  type ProposalKey,
+  type Proposing,
+  proposalsOf,
+} from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { isErased, isSameProposal, isStillMeant, underWay, waiting } from "./asked-before.ts";
 import { cardOf } from "./messages.ts";

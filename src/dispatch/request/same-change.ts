@@ -2,10 +2,11 @@
 
 import { holdsSecrets } from "../../changes/object-content.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import { objectChanges, type PlannedChange, type PreviewedChange, procedureIn } from "../../core/records/plan.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type PlannedChange, procedureIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";

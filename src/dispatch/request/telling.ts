@@ -2,8 +2,8 @@
 import { askerText, noticeOf, stateOf } from "../../changes/render/request.ts";
 import { code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
 /** A name that could not be looked up is looked up again, for as long as the request waits. */

@@ -1,17 +1,17 @@
 // What holds only for a while: the halt, freezes, who stands in for whom, and what was made in outside systems.
 
-import { delegationPart } from "../../commands/people/delegations.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
-import { isInForce } from "../../core/records/delegation.ts";
-import { haltWords } from "../../core/records/halt.ts";
+import { delegationPart } from "../../changes/render/delegation.ts";
 import { isJsonObject, type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { bold, code, type Part, time } from "../../core/messages/message.ts";
 import type { EffectSystem } from "../../core/ports/effects.ts";
 import type { FreezeTimes } from "../../core/ports/freezes.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
+import { isInForce } from "../../core/records/delegation.ts";
+import { haltWords } from "../../core/records/halt.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../deps.ts";
-import { freezesKnown } from "../emergencies/freezes.ts";
+import { freezesKnown } from "../emergencies/read-freezes.ts";
 import { type Halted, haltIn } from "./on-hold.ts";
 
 /** What holds for everybody. */

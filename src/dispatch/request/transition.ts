@@ -1,23 +1,18 @@
 // One step in a request's life, stored with everything that follows from it in one durable transaction.
 
-import type { Effect, LifeContext, LifeEvent } from "../../approvals/lifecycle/events.ts";
-import { type Stepped, step } from "../../approvals/lifecycle/life.ts";
-import { prunedRefusal } from "../../core/verbs/find-request.ts";
-import type { AuditRecord } from "../../core/records/audit.ts";
+import type { Effect, LifeContext, LifeEvent, Stepped } from "../../approvals/lifecycle/events.ts";
+import { step } from "../../approvals/lifecycle/life.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isOver } from "../../core/records/request.ts";
-import { followRequest } from "../../features/access/follow-request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { append } from "../append.ts";
 import { type Looked, lookAt, votersOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
-import { bindToIncident } from "../../features/incidents/record/bound.ts";
-import { followInIncident } from "../../features/incidents/record/of-requests.ts";
+import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
-import { wakeJob } from "../../features/runbooks/store-run.ts";
-import { followStatement } from "../../features/approval-service/issue.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { followTimed } from "../timed/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
@@ -109,16 +104,12 @@ async function stepStored(
     if (refusal !== null) return refusal;
     if (!(await tx.requests.replace(next.request, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
-    await followRequest(deps, tx, next.request);
+    await onTransition(deps, tx, next.request);
     await followTimed(deps, tx, next.request);
     await stopSyncLater(tx, next.request, context.now);
-    const { under } = request;
-    if (under?.run !== undefined && isOver(next.request))
-      await tx.jobs.put(wakeJob({ id: under.run, request: under.request }, id, context.now));
     if (event.kind === "replanned" && next.request.version !== request.version)
       await tx.outbox.put(replacedCardOf(request, event.changed));
     await follow(deps, tx, next.request, next.effects);
-    await followStatement(deps, tx, next.request);
     return next;
   });
 }
@@ -137,8 +128,7 @@ export async function follow(deps: Deps, tx: Tx, request: Request, effects: read
       });
     for (const told of messagesOf(deps, request, { effect, halted })) await tx.outbox.put(told);
   }
-  await followInIncident(deps, tx, request, records);
-  await bindToIncident(deps, tx, request);
+  for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);
 }
 
 function whyOf(error: unknown): { readonly why: string } {

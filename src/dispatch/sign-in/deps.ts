@@ -1,4 +1,6 @@
 // What signing in works through, handed in by main.
+
+import type { HandedOver } from "../../changes/grants/hand-over.ts";
 import type { IdentityConfig } from "../../core/config/config.ts";
 import type { RandomBytes, RequestId } from "../../core/ids.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
@@ -8,10 +10,9 @@ import type { Log } from "../../core/ports/log.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Store } from "../../core/ports/store.ts";
 import type { Reply, VoteInput } from "../../core/ports/surface.ts";
-import type { Refusal } from "../../core/refusal.ts";
 import type { StepUpProof } from "../../core/records/request.ts";
+import type { Refusal } from "../../core/refusal.ts";
 import type { LinkBook } from "../../identity/book.ts";
-import type { HandedOver } from "../../features/access/hand-over.ts";
 
 /** Slack proves the account, the company's provider the subject; each has a callback address of its own, so that neither's answer passes for the other's. */
 export interface Providers {

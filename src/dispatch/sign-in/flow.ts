@@ -1,8 +1,8 @@
 // The way of a sign-in through a browser: the link, Slack, the company's provider, agreeing. Every refused step is an event.
 import type { SlackAccount } from "../../core/person.ts";
 import type { Authentication, IdentityProvider, SignInDemands } from "../../core/ports/identity-provider.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type HalfSignIn, requestOfPurpose, type SignIn, type SignInPurpose } from "../../core/records/sign-in.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { anewWords } from "../../identity/anew.ts";
 import { beginSignIn, checkAccount, isSame, outOfTurn, step, taken, whyOver } from "../../identity/session.ts";
 import { append } from "../append.ts";

@@ -1,14 +1,14 @@
 // The purpose "hand-over": a token grant's kubeconfig, on one page, once, for its holder's own subject; never in Slack.
-import type { Grant } from "../../core/records/access.ts";
+
+import { noSuchGrant, whyNoHandOver } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { SignInOffer } from "../../core/ports/identity.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Grant } from "../../core/records/access.ts";
 import type { HandOverPurpose, SignIn } from "../../core/records/sign-in.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { checkSubject } from "../../identity/session.ts";
-import { whyNoHandOver } from "../../features/access/hand-over.ts";
-import { noSuchGrant } from "../../features/access/store-grant.ts";
 import type { LinkDeps, SignInDeps } from "./deps.ts";
 import type { SignInFlow } from "./flow.ts";
 import type { Purpose } from "./purposes.ts";

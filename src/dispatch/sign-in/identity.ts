@@ -1,9 +1,10 @@
 // The port behind `login`, `logout`, `unlink` and `whoami`.
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { message } from "../../core/messages/message.ts";
 import type { Person, SlackAccount } from "../../core/person.ts";
 import type { EndedLink, Identity } from "../../core/ports/identity.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { ended } from "../../identity/linking.ts";
 import { membershipWords, tooOldWords } from "../../identity/membership.ts";
 import { append } from "../append.ts";

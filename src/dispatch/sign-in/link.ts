@@ -1,13 +1,14 @@
 // The purpose "link": a Slack account and a subject of the company's provider become one person.
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { newNonce } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AccountLink, SignIn } from "../../core/records/sign-in.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { decideLink, type Linking } from "../../identity/linking.ts";
 import { append } from "../append.ts";
 import { plainEvent } from "../record.ts";

@@ -1,8 +1,8 @@
 // A vote that needs a fresh sign-in: the message, for the voter's eyes only, with the link and the code to compare.
 import { newMatchCode } from "../../core/ids.ts";
 import { bold, code, type Message, message, time } from "../../core/messages/message.ts";
-import { refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { refuse } from "../../core/refusal.ts";
 import type { StepUpOffer } from "../deps.ts";
 import type { SignInDeps } from "./deps.ts";
 import type { SignInFlow } from "./flow.ts";

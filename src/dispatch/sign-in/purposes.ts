@@ -1,7 +1,7 @@
 // What a sign-in can be for: what each purpose demands, asks to agree to, and does at its end.
 import type { Authentication, SignInDemands } from "../../core/ports/identity-provider.ts";
-import type { Refusal } from "../../core/refusal.ts";
 import type { SignIn, SignInPurpose } from "../../core/records/sign-in.ts";
+import type { Refusal } from "../../core/refusal.ts";
 
 /** A page in plain text; the web escapes it. */
 export interface PageText {

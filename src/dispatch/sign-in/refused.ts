@@ -1,6 +1,7 @@
 // Refused steps of a sign-in: each an event, but no flood of them fills the record.
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+
 import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { step } from "../../identity/session.ts";
 import { append } from "../append.ts";
 import { personRate } from "../rate.ts";

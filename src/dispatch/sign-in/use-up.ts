@@ -2,8 +2,8 @@
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { doneWords } from "../../identity/anew.ts";
 import { append } from "../append.ts";
 import { plainEvent } from "../record.ts";

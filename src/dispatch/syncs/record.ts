@@ -1,13 +1,14 @@
 // Writes the audit events and messages about a sync that the bot stops. The audit log is also the job's only memory.
-import type { AuditRecord } from "../../core/records/audit.ts";
+
 import { fullName } from "../../core/kube/kube.ts";
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
-import { notice } from "../../features/incidents/model/words.ts";
 import { append } from "../append.ts";
 import type { Deps } from "../deps.ts";
-import { postTo } from "../../features/incidents/record/store-step.ts";
 import { requestEvent } from "../record.ts";
 import type { StartedSync } from "./started.ts";
 

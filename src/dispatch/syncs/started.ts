@@ -2,8 +2,8 @@
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
-import type { Plan } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { argoSync } from "../../kubernetes/judges/gitops.ts";
 

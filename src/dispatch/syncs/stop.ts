@@ -2,14 +2,14 @@
 // Like the undo of a timed change, it asks no policy, and neither a halt nor a freeze holds it back.
 
 import { mergePatch } from "../../changes/drafts/change.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Call, fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import { requesterOf, whyAnother } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { viewFor, writeDeadlineMs } from "../execute/executing.ts";

@@ -1,10 +1,9 @@
 // The job of a timed change. It comes again until the change is undone, and finds out from the store what is left to do.
 
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { steerCanary } from "../../features/canary/course.ts";
-import { isAwaited } from "../../features/canary/follow.ts";
+import type { TimedChange } from "../../core/records/timed.ts";
 import type { Deps } from "../deps.ts";
-import { followDrill, steerDrill } from "../../features/incidents/drills/course.ts";
+import { firstOf } from "../hooks.ts";
 import { endEarly } from "./record.ts";
 import { undoTimed, watchTimed } from "./undo.ts";
 
@@ -19,18 +18,26 @@ export async function advanceTimed(
     const stored = await tx.timed.get(id);
     if (stored === null || stored.ending !== null) return stored;
     if (clock.now() >= stored.endsAt) await endEarly(deps, tx, stored, "The time is over.");
-    else await steerDrill(deps, tx, stored);
+    else for (const feature of deps.features) await feature.timed?.onPoll?.(deps, tx, stored);
     return tx.timed.get(id);
   });
   if (timed === null) return undefined;
-  const watch = timed.canary === undefined ? watchTimed : steerCanary;
   if (timed.outcome === null) await (timed.ending === null ? watch : undoTimed)(deps, timed);
   const now = await store.timed.get(id);
   if (now === null) return undefined;
   // It ended during this look, so the undo is due at once.
   if (timed.ending === null && now.ending !== null) return { againAt: clock.now() };
-  const isFinished = (await followDrill(deps, now)) && !(await isAwaited(deps, now));
-  if (!isFinished || now.outcome === null) return { againAt: clock.now() + lookEveryMs };
+  if ((await isNeeded(deps, now)) || now.outcome === null) return { againAt: clock.now() + lookEveryMs };
   await store.transact((tx) => tx.timed.remove(id));
   return undefined;
+}
+
+function watch(deps: Deps, timed: TimedChange): Promise<void> {
+  return firstOf(deps, (feature) => feature.timed?.watch?.(deps, timed)) ?? watchTimed(deps, timed);
+}
+
+async function isNeeded(deps: Deps, timed: TimedChange): Promise<boolean> {
+  let needed = false;
+  for (const feature of deps.features) if (await feature.timed?.afterPoll?.(deps, timed)) needed = true;
+  return needed;
 }

@@ -1,18 +1,18 @@
 // The record of a timed change. It is stored with the claim of its request, so no change is sent without an end.
 
-import type { TemporaryThing } from "../../core/records/access.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import { roleOf } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
-import { objectChanges } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
+import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
-import { roleOf } from "../../core/kube/role.ts";
 import type { TimedChange, TimedReads } from "../../core/records/timed.ts";
-import { showCanary } from "../../features/canary/show.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
+import { onTimedChange } from "../hooks.ts";
 
 /** A job that is put while it runs is lost. That delays it by one look, since it comes again until the record is gone. */
 export const timedJob = (id: RequestId, dueAt: number): Job => ({
@@ -89,11 +89,12 @@ export async function followTimed(deps: Deps, tx: Tx, request: Request): Promise
 }
 
 /** `why` is a sentence. The first one stays. */
-export async function endEarly({ clock }: Deps, tx: Tx, timed: TimedChange, why: string): Promise<void> {
+export async function endEarly(deps: Deps, tx: Tx, timed: TimedChange, why: string): Promise<void> {
+  const { clock } = deps;
   if (timed.canary !== undefined && timed.outcome !== null) return;
   const ended = { ...timed, ending: timed.ending ?? { at: clock.now(), why } };
   await tx.timed.put(ended);
-  await showCanary(tx, ended);
+  await onTimedChange(deps, tx, ended);
   await tx.jobs.put(timedJob(timed.id, clock.now()));
 }
 

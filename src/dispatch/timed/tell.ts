@@ -2,14 +2,14 @@
 
 import { fullName } from "../../core/kube/kube.ts";
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import type { TimedChange, TimedOutcome } from "../../core/records/timed.ts";
-import { notice } from "../../features/incidents/model/words.ts";
 import { splitText } from "../../kubernetes/routes.ts";
 import { append } from "../append.ts";
-import { showCanary } from "../../features/canary/show.ts";
 import type { Deps } from "../deps.ts";
-import { postTo, storeStep } from "../../features/incidents/record/store-step.ts";
+import { onTimedChange } from "../hooks.ts";
 import { plainEvent } from "../record.ts";
 
 const remindEveryMs = 15 * 60_000;
@@ -45,7 +45,7 @@ export function recordOutcome(deps: Deps, timed: TimedChange, kind: TimedOutcome
     const ended = { ...now, outcome: { kind, at: deps.clock.now(), says } };
     await tx.timed.put(ended);
     await append(tx, eventOf(kind === "kept" ? "canary.passed" : "undo.ended", now, says), deps.channels.audit);
-    await showCanary(tx, ended);
+    await onTimedChange(deps, tx, ended);
     if (now.canary !== undefined && now.trouble === null) return;
     await tell(deps, tx, now, notice("undo", [`${now.title} (${now.id}). ${says}`]));
   });
@@ -63,7 +63,7 @@ export function recordTrouble(deps: Deps, timed: TimedChange, why: string): Prom
     if (now.trouble !== null && at < now.trouble.at + remindEveryMs) return;
     const troubled = { ...now, trouble: { at, says: why } };
     await tx.timed.put(troubled);
-    await showCanary(tx, troubled);
+    await onTimedChange(deps, tx, troubled);
     await append(tx, { ...eventOf("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
     const byHand = `To do it by hand, set ${fieldText(now)} to ${beforeText(now)}.`;
     await tell(
@@ -101,11 +101,9 @@ function eventOf(
 
 /** Approvers and the requester hear of trouble, and of its end. */
 async function tell(deps: Deps, tx: Tx, timed: TimedChange, said: Message): Promise<void> {
-  const before = timed.incident === undefined ? null : await tx.incidents.get(timed.incident);
+  let isPosted = false;
+  for (const feature of deps.features) isPosted ||= (await feature.timed?.notify?.(deps, tx, timed, said)) ?? false;
   const alarmed = timed.trouble === null ? [] : [deps.channels.approvals, timed.as.person.account.userId];
-  for (const to of new Set([...alarmed, ...(before === null ? [timed.channelId] : [])]))
+  for (const to of new Set([...alarmed, ...(isPosted ? [] : [timed.channelId])]))
     await tx.outbox.put({ ...postTo(to, `undo:${timed.id}:${deps.clock.now()}:${to}`, said), request: timed.id });
-  if (before === null) return;
-  const happened = [{ kind: "evidence", text: said.summary } as const];
-  await storeStep(deps, tx, { incident: before, happened, says: [said] }, { actor: null, before });
 }

@@ -1,12 +1,12 @@
 // Puts the field of a timed change back. It asks no policy and no directory, and neither a halt nor a freeze stops it.
 
-import { clusterOf } from "../../kubernetes/live/live.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { TimedChange, TimedOutcome } from "../../core/records/timed.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import { splitOf, splitPatch } from "../../kubernetes/routes.ts";
 import type { Deps } from "../deps.ts";
 import { writeDeadlineMs } from "../execute/executing.ts";

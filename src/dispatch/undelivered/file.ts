@@ -1,8 +1,8 @@
 // Replaces a file that Slack refuses: a card's diff moves into the approval form, and any other file is posted as text.
-import { filesAsTextKey, type OutboxRow, type RefusedFile } from "../../core/records/outbox.ts";
+
 import type { Tx } from "../../core/ports/store.ts";
+import { filesAsTextKey, type OutboxRow, postTo, type RefusedFile } from "../../core/records/outbox.ts";
 import type { Deps } from "../deps.ts";
-import { postTo } from "../../features/incidents/record/store-step.ts";
 import { isFirst } from "../once.ts";
 import { storeWithCard } from "../request/direct-cards.ts";
 

@@ -1,12 +1,12 @@
 // Sends a dropped message another way: to its incident's new channel, or directly to the people it concerns.
-import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
+
 import { code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
-import type { OutboxRow } from "../../core/records/outbox.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf, isOngoing } from "../../core/records/incident.ts";
+import type { OutboxRow } from "../../core/records/outbox.ts";
 import { approvingUsers, type Request } from "../../core/records/request.ts";
-import { channelOf } from "../../features/incidents/model/step.ts";
 import type { Deps } from "../deps.ts";
 import { isFirst } from "../once.ts";
 import { requestOfCard } from "../request/messages.ts";

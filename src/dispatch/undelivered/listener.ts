@@ -1,9 +1,9 @@
 // Handles the messages and files that Slack refuses for good, so that none is lost in silence.
-import type { OutboxListener, OutboxRow } from "../../core/records/outbox.ts";
+
 import { TryLater } from "../../core/ports/rooms.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import type { OutboxListener, OutboxRow } from "../../core/records/outbox.ts";
 import type { Deps } from "../deps.ts";
-import { leaveClosedRoom } from "../../features/incidents/closed-room.ts";
 import { replaceFile } from "./file.ts";
 import { forward } from "./forward.ts";
 import { notifyAdmins } from "./notify-admins.ts";
@@ -37,7 +37,7 @@ export function outboxListener(deps: Deps): OutboxListener {
 async function reroute(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
   const { incidents } = deps.store;
   const ofChannel = await incidents.inChannel(row.to.channelId);
-  if (ofChannel?.room.channelId === row.to.channelId) await leaveClosedRoom(deps, ofChannel);
+  for (const feature of deps.features) await feature.onUndelivered?.(deps, row.to.channelId);
   // An incident without a channel of its own posts in another one.
   const incident = ofChannel?.id ?? /^inc-\d+(?=:)/.exec(row.key)?.[0];
   await deps.store.transact(async (tx) =>

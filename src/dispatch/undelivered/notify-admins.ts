@@ -1,10 +1,10 @@
 // Tells the bot's admins that Slack refuses messages somewhere. The notice names the place and the reason, never the content.
 import { person, type Span } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { OutboxRow } from "../../core/records/outbox.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { notice } from "../../features/incidents/model/words.ts";
 import type { Deps } from "../deps.ts";
-import { postTo } from "../../features/incidents/record/store-step.ts";
 
 /** One notice for each place in this time. That also ends the round where every channel of the admins refuses. */
 const quietMs = 3_600_000;

@@ -1,9 +1,9 @@
 // Votes: the form rendered from the record, and its submission, which is the vote.
 
-import { demandWords, mayVote } from "../../approvals/quorum/may-vote.ts";
-import { examplesOf } from "../../approvals/policy/reason.ts";
-import { stepUpFor } from "../../approvals/quorum/step-up.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { examplesOf } from "../../approvals/policy/reason.ts";
+import { demandWords, mayVote } from "../../approvals/quorum/may-vote.ts";
+import { stepUpFor } from "../../approvals/quorum/step-up.ts";
 import {
   diffAttachment,
   planParts,
@@ -12,14 +12,14 @@ import {
   stateOf,
   voteParts,
 } from "../../changes/render/request.ts";
-import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, person } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import type { CardOrigin, Origin, Reply, VoteForm, VoteInput } from "../../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request, StepUpProof } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { append } from "../append.ts";
 import { lookAt } from "../decide/standings.ts";
 import type { Deps, StepUpAsked } from "../deps.ts";

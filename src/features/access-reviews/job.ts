@@ -1,7 +1,7 @@
 // Moves an access review on: it collects the items, reminds reviewers and applies the deadline.
 
-import { whyOwnAccess } from "../access/model/may-review.ts";
-import { gatherAccess } from "./model/gather.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Job } from "../../core/ports/stored-jobs.ts";
 import {
   type Campaign,
   type CampaignItem,
@@ -9,15 +9,15 @@ import {
   needsAnswer,
   withoutAnswer,
 } from "../../core/records/campaign.ts";
-import type { Tx } from "../../core/ports/store.ts";
-import type { Job } from "../../core/ports/stored-jobs.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
-import { postTo } from "../incidents/record/store-step.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { plainEvent } from "../../dispatch/record.ts";
+import { whyOwnAccess } from "../access/model/may-review.ts";
+import { gatherAccess } from "./model/gather.ts";
 import { campaignMessage, campaignSummary } from "./render.ts";
 import { followRevocation } from "./revoke.ts";
 import { campaignOf, decideItem, endCampaign, storeCampaign, storedCampaign } from "./stored.ts";

@@ -1,13 +1,13 @@
 // What the verbs of access reviews are handed.
 
-import { whyNoReviewer, whyOwnAccess } from "../access/model/may-review.ts";
-import { type Campaign, needsAnswer } from "../../core/records/campaign.ts";
 import { isHuman } from "../../core/person.ts";
-import type { Campaigns } from "./model/port.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
+import { type Campaign, needsAnswer } from "../../core/records/campaign.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { entryOf } from "../../dispatch/execute/setting-entry.ts";
+import { whyNoReviewer, whyOwnAccess } from "../access/model/may-review.ts";
+import type { Campaigns } from "./model/port.ts";
 import { decideItem, endCampaign, storeCampaign, storedCampaign, withItem } from "./stored.ts";
 
 const toList = "See what is left: `/ops access review`";

@@ -1,8 +1,8 @@
 // The messages of an access review. They hold counts only: who has which access is for reviewers.
 
 import { notRead } from "../../changes/render/gaps.ts";
-import { type Campaign, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
 import { type Message, message, type Part, person, time } from "../../core/messages/message.ts";
+import { type Campaign, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
 
 export function campaignSummary(campaign: Campaign): string {
   const counts = [...Map.groupBy(campaign.items, ({ state }) => state)]

@@ -1,21 +1,22 @@
 // A revocation is the usual `revoke` or `delete` in the reviewer's name. The review adds no right of its own.
 
-import { bindingContent } from "./model/gather.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { type Campaign, type CampaignItem, isRevoking, type ReviewedAccess } from "../../core/records/campaign.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { type Campaign, type CampaignItem, isRevoking, type ReviewedAccess } from "../../core/records/campaign.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
-import { notice } from "../incidents/model/words.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { whyAnother } from "../../dispatch/decide/requester.ts";
 import { unattended } from "../../dispatch/decide/unattended.ts";
-import { type Handling, replyAs } from "../../dispatch/handle.ts";
-import { postTo } from "../incidents/record/store-step.ts";
+import { replyAs } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { bindingContent } from "./model/gather.ts";
 import { recordItem, storeCampaign, storedCampaign, withItem } from "./stored.ts";
 import { deleteUnanswered, endUnanswered } from "./unanswered.ts";
 

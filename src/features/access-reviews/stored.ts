@@ -1,16 +1,23 @@
 // The steps of an access review. Each is stored in one transaction with its records, jobs and messages.
-import { type Campaign, type CampaignItem, type CampaignTerms, isRevoking, needsAnswer } from "../../core/records/campaign.ts";
+
 import { noRequest } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { type Person, refOf } from "../../core/person.ts";
-import type { CampaignAnswer } from "./model/port.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
+import {
+  type Campaign,
+  type CampaignItem,
+  type CampaignTerms,
+  isRevoking,
+  needsAnswer,
+} from "../../core/records/campaign.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { redactJson } from "../../core/secrets/secrets.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { postTo } from "../incidents/record/store-step.ts";
 import { plainEvent } from "../../dispatch/record.ts";
+import type { CampaignAnswer } from "./model/port.ts";
 import { campaignMessage, campaignSummary } from "./render.ts";
 
 export async function storedCampaign({ settings }: Pick<Store, "settings">): Promise<Campaign | null> {

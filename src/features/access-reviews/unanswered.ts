@@ -1,22 +1,24 @@
 // Revokes what nobody has answered by the deadline. The review's requester must be allowed to, but the bot does not act as them.
-import { mayEnd } from "../access/model/may-end.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import type { Campaign, CampaignItem } from "../../core/records/campaign.ts";
+
+import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { exactName, type Locator } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
+import type { Campaign, CampaignItem } from "../../core/records/campaign.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { mayCountersign } from "../access/port.ts";
-import { changeGrant, noSuchGrant } from "../access/store-grant.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { withIncidents } from "../../dispatch/decide/with-incidents.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { questionAbout, questionOfRead } from "../../dispatch/plan/question.ts";
-import { invokeStep, planStep } from "../runbooks/plan-step.ts";
 import { ask } from "../../dispatch/request/ask.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { mayEnd } from "../access/model/may-end.ts";
+import { mayCountersign } from "../access/port.ts";
+import { changeGrant } from "../access/store-grant.ts";
+import { invokeStep, planStep } from "../runbooks/plan-step.ts";
 
 interface Unanswered {
   readonly handling: Handling;

@@ -1,11 +1,12 @@
 // A grant's end: looked for when its time has come, noticed when somebody came first, brought about where nobody did.
-import { againMsOf, endJob, nextWarning, warningDue } from "./model/grant-jobs.ts";
-import { expiresAfterAnnotation, type Grant, type HeldMembership } from "../../core/records/access.ts";
+
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Job } from "../../core/ports/store.ts";
+import { expiresAfterAnnotation, type Grant, type HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { againMsOf, endJob, nextWarning, warningDue } from "./model/grant-jobs.ts";
 import { isOutlived } from "./overlap.ts";
 import { isOfGrant, removeGrant } from "./remove.ts";
 import { changeGrant } from "./store-grant.ts";

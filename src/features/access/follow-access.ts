@@ -1,6 +1,7 @@
 // Reads back that somebody may now do what was granted: asked of the cluster's authorizer until it says yes.
-import type { Goal } from "../../core/records/plan.ts";
+
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 

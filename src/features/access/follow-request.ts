@@ -1,15 +1,15 @@
 // What a request's life means for its grant: planned when approved, active when read back, taken back when it went wrong.
 
-import type { MadeToken } from "./model/grant-life.ts";
-import type { Grant, PlannedAccess } from "../../core/records/access.ts";
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Grant, PlannedAccess } from "../../core/records/access.ts";
 import { membershipIn } from "../../core/records/membership.ts";
 import { objectChanges } from "../../core/records/plan.ts";
-import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import type { MadeToken } from "./model/grant-life.ts";
 import { changeGrantIn } from "./store-grant.ts";
 
 /** What the cluster says of the objects of a grant that was just made. */

@@ -1,24 +1,16 @@
 // A token grant's kubeconfig, handed over once: its token is taken out of the store, where it was sealed, and is then nowhere else.
 
-import { alreadyHandedOver, over } from "./model/grant-life.ts";
-import { kubeconfigText } from "./model/kubeconfig.ts";
-import type { Grant } from "../../core/records/access.ts";
+import { type HandedOver, noSuchGrant, whyNoHandOver } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { isHuman, type Person } from "../../core/person.ts";
+import type { Person } from "../../core/person.ts";
 import type { IssuedToken } from "../../core/ports/clusters.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { changeGrantIn, grantEvent, noSuchGrant } from "./store-grant.ts";
-
-export interface HandedOver {
-  readonly fileName: string;
-  /** Holds the token. */
-  readonly kubeconfig: string;
-  /** When the token ends, as the cluster says. */
-  readonly expiresAt: number;
-}
+import { kubeconfigText } from "./model/kubeconfig.ts";
+import { changeGrantIn, grantEvent } from "./store-grant.ts";
 
 /** Only to the holder. Recorded and erased in one durable transaction before it is shown: twice at once gives one. */
 export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person): Promise<HandedOver | Refusal> {
@@ -88,22 +80,4 @@ function noToken({ id }: Grant): Refusal {
 function placeOf(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
   const binding = grant.objects.at(-1);
   return { cluster: binding?.cluster ?? "", namespace: binding?.namespace ?? null };
-}
-
-/** Why this person can't fetch its kubeconfig now, or null. */
-export function whyNoHandOver(grant: Grant, to: Person, now: number): Refusal | null {
-  if (!isHuman(to, grant.beneficiary.human))
-    return refuse(
-      "not-yours",
-      `You can't get the kubeconfig of ${grant.id}: it belongs to ${grant.beneficiary.name}.`,
-      "See your own access: `/ops grants`",
-    );
-  if (grant.state === "ended") return over(grant);
-  if (grant.state !== "active")
-    return refuse("grant-over", `${grant.id} is ${grant.state}: ${grant.says}.`, "See what is active: `/ops grants`");
-  if (grant.credential !== "token")
-    return refuse("wrong-kind", `${grant.id} has no kubeconfig of its own.`, "Use your own kubeconfig.");
-  if (grant.handedOverAt !== null) return alreadyHandedOver(grant, grant.handedOverAt);
-  if (now < (grant.endsAt ?? 0)) return null;
-  return refuse("grant-over", `${grant.id} has expired.`, "Request the access again. How: `/ops help grant`");
 }

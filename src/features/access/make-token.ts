@@ -1,31 +1,27 @@
 // The token of a grant: made right before its binding, for exactly its time, and sealed until its holder fetches it, once.
 import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { noSuchGrant } from "../../changes/grants/hand-over.ts";
+import { textAt } from "../../core/json/json.ts";
+import { fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import type { Cluster, IssuedToken, TokenWanted } from "../../core/ports/clusters.ts";
 import type { Grant } from "../../core/records/access.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
-import { textAt } from "../../core/json/json.ts";
-import { type Call, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
-import { type Change, type Draft, objectChanges, type Plan } from "../../core/records/plan.ts";
-import type { Cluster, Clusters, IssuedToken, TokenWanted } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
-import { type Acting, type CutShort, leaseMs } from "../../dispatch/execute/executing.ts";
+import { leaseMs } from "../../dispatch/execute/executing.ts";
 import { mayWrite } from "../../dispatch/execute/may-write.ts";
+import type { NextChange } from "../../dispatch/feature.ts";
+import type { Acting, CutShort } from "../../dispatch/handling.ts";
+import { objectOf } from "../../dispatch/plan/token-right.ts";
 import { requestEvent } from "../../dispatch/record.ts";
 import { transition } from "../../dispatch/request/transition.ts";
-import { noSuchGrant } from "./store-grant.ts";
 
 /** A token that waits is not made anew when its end is as near to what is wanted as this: an interruption of a moment. */
 const nearMs = 5_000;
-
-export interface Making {
-  readonly index: number;
-  readonly holder: Holder;
-  /** The binding may have been sent already: its token was made before that. */
-  readonly isResumed: boolean;
-}
 
 /**
  * Before the last change of a plan that gives a token, which is the binding: until that stands the token opens nothing, and so it
@@ -34,7 +30,7 @@ export interface Making {
 export async function makeTokenFirst(
   acting: Acting,
   request: Request,
-  { index, holder, isResumed }: Making,
+  { index, holder, isResumed }: NextChange,
 ): Promise<null | CutShort> {
   const { plan } = request;
   if (plan.access?.credential !== "token" || index !== plan.changes.length - 1) return null;
@@ -61,26 +57,6 @@ export async function makeTokenFirst(
     return stopped(issued);
   }
   return keep(deps, request, { holder, wanted, issued });
-}
-
-/** Whether whoever asks may have the token made once it is approved; null when they may, or when none is given. */
-export async function whyNoToken(
-  clusters: Clusters,
-  draft: Pick<Draft, "access" | "changes">,
-): Promise<Refusal | null> {
-  const account = draft.access?.credential === "token" ? objectOf(draft.changes, "ServiceAccount") : undefined;
-  if (account === undefined) return null;
-  const call: Call = {
-    ...{ method: "POST", path: `${pathOf(account)}/token`, query: {}, contentType: "application/json" },
-    ...{ body: null, guard: "create" },
-  };
-  return (await clusters.get(account.cluster)?.mayWrite(call)) ?? null;
-}
-
-function objectOf(changes: readonly Change[], kind: string): ObjectRef | undefined {
-  return objectChanges(changes)
-    .map(({ object }) => object)
-    .find((one) => one.kind.kind === kind);
 }
 
 /** Of a grant its whole time, since that begins with the binding; of an extension what is left of the whole. */

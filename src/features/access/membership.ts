@@ -1,9 +1,10 @@
 // A membership in another system as an effect there: whether it is so may be another grant's doing, and its to end.
-import type { HeldMembership } from "../../core/records/access.ts";
+
 import type { RequestId } from "../../core/ids.ts";
-import type { Becoming } from "../../core/records/membership.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { Effect } from "../../core/ports/effects.ts";
+import type { HeldMembership } from "../../core/records/access.ts";
+import type { Becoming } from "../../core/records/membership.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { othersOf } from "./overlap.ts";

@@ -1,8 +1,9 @@
 // Several grants that give somebody the same: it stays as long as one of them lasts.
-import { isSameMembership } from "./model/grant-overlap.ts";
-import type { Grant, HeldMembership } from "../../core/records/access.ts";
+
 import type { RequestId } from "../../core/ids.ts";
+import type { Grant, HeldMembership } from "../../core/records/access.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { isSameMembership } from "./model/grant-overlap.ts";
 
 const most = 10_000;
 

@@ -1,26 +1,26 @@
 // What verbs may ask about access for a time, made of dispatch's own parts.
 
-import { over } from "./model/grant-life.ts";
-import { mayEnd } from "./model/may-end.ts";
 import { canFill } from "../../approvals/quorum/quorum.ts";
 import { isVetoer } from "../../approvals/quorum/who-counts.ts";
-import type { Grant, TemporaryThing } from "../../core/records/access.ts";
+import { noSuchGrant, over } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
-import type { EndSaid, Grants } from "../../core/ports/grants.ts";
+import type { Grant, TemporaryThing } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Executing } from "../../dispatch/execute/executing.ts";
+import type { Executing } from "../../dispatch/handling.ts";
 import { timedThings } from "../../dispatch/timed/record.ts";
+import { mayEnd } from "./model/may-end.ts";
+import type { EndSaid, Grants } from "./model/port.ts";
 import { shortenGrant } from "./shorten.ts";
-import { changeGrant, noSuchGrant } from "./store-grant.ts";
+import { changeGrant } from "./store-grant.ts";
 
 /** How long somebody who ends a grant is kept waiting for the reading back; after that it goes on by itself. */
 const waitMs = 6_000;
 const againMs = 50;
 
-/** `executing` is asked for only when it is needed: its ports hold this one. */
-export function grantsPort(deps: Deps, executing: () => Executing): Grants {
+export function grantsPort(executing: Executing): Grants {
+  const { deps } = executing;
   return {
     catalogue: deps.inForce().access,
     targets: deps.accessTargets,
@@ -28,7 +28,7 @@ export function grantsPort(deps: Deps, executing: () => Executing): Grants {
     list: (filter) => deps.store.grants.list(filter),
     clusterNamesOf: (person, cluster) => deps.clusterNamesOf(person, cluster),
     end: (id, by, said) => endNow(deps, id, by, said),
-    shorten: (id, by, lengthMs) => shortenGrant(executing(), { id, by, lengthMs }),
+    shorten: (id, by, lengthMs) => shortenGrant(executing, { id, by, lengthMs }),
     temporary: () => temporary(deps),
   };
 }
@@ -81,7 +81,10 @@ const most = 200;
 async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
   const grants = await deps.store.grants.list({ states: ["planned", "active", "ending"], limit: most });
   const starts = await deps.store.requests.list({ states: ["approved"], limit: most });
-  const others = await Promise.all((deps.temporary ?? []).map((provide) => provide()));
+  const others = await Promise.all([
+    ...(deps.temporary ?? []).map((provide) => provide()),
+    ...deps.features.map((one) => one.temporary?.(deps) ?? []),
+  ]);
   const now = deps.clock.now();
   const planned = starts
     .filter(({ plan }) => plan.access === undefined && (plan.notBefore ?? now) > now)

@@ -1,14 +1,15 @@
 // Takes a grant's objects away and reads back that they are gone: safe to run again, and by several at once.
-import { grantNamedIn } from "./model/grant-overlap.ts";
-import { type Grant, grantLabel, type HeldMembership } from "../../core/records/access.ts";
+
 import { textAt } from "../../core/json/json.ts";
 import { type Call, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import { type Grant, grantLabel, type HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { writeDeadlineMs } from "../../dispatch/execute/executing.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
+import { grantNamedIn } from "./model/grant-overlap.ts";
 import { othersOf } from "./overlap.ts";
 import { grantEvent } from "./store-grant.ts";
 

@@ -2,16 +2,17 @@
 
 import { standingOf } from "../../approvals/lifecycle/events.ts";
 import { againWords, detailsOf, endWords } from "../../approvals/lifecycle/words.ts";
-import { mayVote } from "../../approvals/quorum/may-vote.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { mayVote } from "../../approvals/quorum/may-vote.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
-import { durationText, durationWord } from "../../core/verbs/params.ts";
 import type { Person } from "../../core/person.ts";
 import type { Invocation } from "../../core/records/plan.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { durationText, durationWord } from "../../core/verbs/params.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
-import { actAs, askingOf, type Executing } from "../../dispatch/execute/executing.ts";
+import { actAs, askingOf } from "../../dispatch/execute/executing.ts";
+import type { Executing } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke.ts";
 import { planChanges } from "../../dispatch/plan/drift.ts";
 import { prepare } from "../../dispatch/plan/prepare.ts";

@@ -1,13 +1,15 @@
 // One step in a grant's life, stored with its record, its jobs and its messages in one durable transaction.
-import { type GrantEffect, type GrantEvent, type GrantStepped, stepGrant } from "./model/grant-life.ts";
-import type { Grant } from "../../core/records/access.ts";
-import type { AuditEvent } from "../../core/records/audit.ts";
+
+import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Grant } from "../../core/records/access.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { plainEvent } from "../../dispatch/record.ts";
+import { type GrantEffect, type GrantEvent, type GrantStepped, stepGrant } from "./model/grant-life.ts";
 import { putGrantNews } from "./tell.ts";
 
 /** A refusal changes nothing. */
@@ -57,8 +59,4 @@ export function grantEvent(
 ): AuditEvent {
   const event = plainEvent(code, { actor: by, channel: grant.card.channelId, outcome, details });
   return { ...event, request: grant.id };
-}
-
-export function noSuchGrant(id: RequestId): Refusal {
-  return refuse("no-such-grant", `There is no grant ${id}.`, "See the active and planned ones: `/ops grants`");
 }

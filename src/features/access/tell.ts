@@ -1,8 +1,9 @@
 // News of a grant on their way: to its holder directly, and its end into the story of its request.
-import type { Grant } from "../../core/records/access.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { Grant } from "../../core/records/access.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import { endedText, type GrantNews, grantNews } from "../../dispatch/render/grant.ts";
 
 export async function putGrantNews(tx: Tx, grant: Grant, news: GrantNews, leftMs = 0): Promise<void> {

@@ -1,13 +1,13 @@
 // Whose agent calls, and whether it may call now.
-import { type AgentScope, type AgentsConfig, agentOf, agentsOff } from "../../core/records/agent.ts";
-import type { Person, Subject } from "../../core/person.ts";
+
+import type { AgentScope } from "../../core/config/agent-oauth.ts";
+import type { Person } from "../../core/person.ts";
 import type { AgentCall } from "../../core/ports/agents.ts";
+import type { AccountOf } from "../../core/ports/resource-server.ts";
+import { type AgentsConfig, agentOf, agentsOff } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { type PersonRate, personRate } from "../../dispatch/rate.ts";
-
-/** The member id of the Slack account that is linked with a sign-in; null for none. */
-export type AccountOf = (subject: Subject) => string | null;
 
 /** The person with their agent, where the token has one of these scopes. Each call counts. */
 export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;

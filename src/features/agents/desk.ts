@@ -1,14 +1,17 @@
 // The door of agents: they read as their person and propose. Nothing here votes or executes.
-import { type AgentScope, agentReads } from "../../core/records/agent.ts";
+
+import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
 import type { AgentCall, AgentDesk } from "../../core/ports/agents.ts";
+import type { AccountOf } from "../../core/ports/resource-server.ts";
+import { agentReads } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { guard } from "../../dispatch/guard.ts";
-import type { Handling } from "../../dispatch/handle.ts";
-import type { Parsed } from "../../dispatch/parse/parse.ts";
+import type { Handling } from "../../dispatch/handling.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { personRate } from "../../dispatch/rate.ts";
 import { agentsHalted } from "../../dispatch/request/on-hold.ts";
-import { type AccountOf, admitting } from "./admit.ts";
+import { admitting } from "./admit.ts";
 import { planOf, withdraw } from "./plans.ts";
 import { attemptsPerMinute, propose } from "./propose.ts";
 import { sayAs } from "./say.ts";

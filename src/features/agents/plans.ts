@@ -2,18 +2,18 @@
 
 import { checkReason } from "../../approvals/policy/reason.ts";
 import { diffAttachment, plannedStartText, stateOf } from "../../changes/render/request.ts";
-import type { Agent } from "../../core/records/agent.ts";
-import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { parseRequestId } from "../../core/ids.ts";
-import { isHuman, type Person } from "../../core/person.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
-import { procedureIn } from "../../core/records/plan.ts";
+import { isHuman, type Person } from "../../core/person.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Agent } from "../../core/records/agent.ts";
+import { procedureIn } from "../../core/records/plan.ts";
 import { awaitsFollowUp, isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { waitingOf } from "../../dispatch/decide/standings.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 

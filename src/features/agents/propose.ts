@@ -1,13 +1,13 @@
 // An agent proposes a change. It becomes the request of the agent's person, and waits for other people's votes.
 import { checkReason } from "../../approvals/policy/reason.ts";
-import type { ProposalKey } from "../../core/records/agent.ts";
-import { digestOf } from "../../core/json/digest.ts";
 import type { RequestId } from "../../core/ids.ts";
+import { digestOf } from "../../core/json/digest.ts";
 import type { Person } from "../../core/person.ts";
 import type { Proposal } from "../../core/ports/agents.ts";
+import type { ProposalKey } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Handling } from "../../dispatch/handle.ts";
-import type { Parsed } from "../../dispatch/parse/parse.ts";
+import type { Handling } from "../../dispatch/handling.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { PersonRate } from "../../dispatch/rate.ts";
 import { isErased } from "../../dispatch/request/asked-before.ts";
 import { proposedWith } from "../../dispatch/request/proposals.ts";

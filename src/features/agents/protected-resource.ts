@@ -1,8 +1,16 @@
 // `/mcp` as an OAuth 2.1 protected resource: its metadata (RFC 9728), and the answers to whom it does not let in (RFC 6750).
-import { type AgentScope, type AgentsConfig, agentScopes } from "../../core/records/agent.ts";
-import { askedScope, type LoginMetadata, mcpPath, resourceMetadataPath } from "../../core/config/agent-oauth.ts";
-import type { AccessTokens, Bearer } from "../../core/ports/agents.ts";
+
+import {
+  type AgentScope,
+  agentScopes,
+  askedScope,
+  type LoginMetadata,
+  mcpPath,
+  resourceMetadataPath,
+} from "../../core/config/agent-oauth.ts";
 import type { WebRequest, WebResponse } from "../../core/http/route.ts";
+import type { AccessTokens, Bearer } from "../../core/ports/agents.ts";
+import type { AgentsConfig } from "../../core/records/agent.ts";
 
 export interface ProtectedResource {
   readonly resource: string;

@@ -1,13 +1,16 @@
 // An agent's command takes the way of a typed one, in the approvals channel but without its defaults.
-import { escapedText } from "../../core/verbs/command-text.ts";
-import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
 import { credentialInCommand, reportCredential } from "../../dispatch/credentials.ts";
-import { type Handling, replyAs } from "../../dispatch/handle.ts";
+import { replyAs } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { withNextCommand } from "../../dispatch/parse/next-command.ts";
-import { type Parsed, parse } from "../../dispatch/parse/parse.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { respelled } from "../../dispatch/parse/respell.ts";
 import { entryOf } from "../../dispatch/parse/usage.ts";
 

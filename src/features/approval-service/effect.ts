@@ -3,29 +3,25 @@ import { haltedNow } from "../../approvals/lifecycle/words.ts";
 import { countingVotes, quorumOf } from "../../approvals/quorum/who-counts.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
-import type { Effect, Effects, Sent } from "../../core/ports/effects.ts";
+import type { Effect, EffectSystem, Sent } from "../../core/ports/effects.ts";
 import type { Caller } from "../../core/ports/statements.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 import { lookAt } from "../../dispatch/decide/standings.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { issue } from "./issue.ts";
 
 /** Each caller is a system of its own, beside the others. */
-export function withCallers(others: Effects, deps: () => Deps): Effects {
+export function callerSystem(deps: Deps, system: string): EffectSystem | null {
+  const settings = system.startsWith(callerKey("")) ? deps.statements?.settings() : null;
+  const caller = settings?.callers.find(({ name }) => callerKey(name) === system);
+  if (!settings || caller === undefined) return null;
   return {
-    get(system) {
-      const settings = system.startsWith(callerKey("")) ? deps().statements?.settings() : null;
-      const caller = settings?.callers.find(({ name }) => callerKey(name) === system);
-      if (!settings || caller === undefined) return others.get(system);
-      return {
-        identity: settings.issuer,
-        clusters: caller.clusters,
-        open: (change, key) => signing(deps(), { caller, change }, key),
-      };
-    },
+    identity: settings.issuer,
+    clusters: caller.clusters,
+    open: (change, key) => signing(deps, { caller, change }, key),
   };
 }
 

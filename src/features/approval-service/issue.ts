@@ -1,13 +1,13 @@
 // A statement is stored once, in one transaction with its audit event and its callback.
 import { digestOfText } from "../../core/json/digest.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isOver, type Request, standingVotes } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
-import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { requestEvent } from "../../dispatch/record.ts";
+import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
 
 /** Its callback is tried for so long. */
 const refusalValidForMs = 86_400_000;

@@ -1,25 +1,25 @@
 // What a caller asks for becomes an ordinary request of the person whom it names.
 import { recordedQuestion } from "../../approvals/simulate/recorded-question.ts";
-import { statement } from "./model/verb.ts";
-import { canonicalJson, digestOf } from "../../core/json/digest.ts";
 import { newRequestId } from "../../core/ids.ts";
+import { canonicalJson, digestOf } from "../../core/json/digest.ts";
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementVerb } from "../../core/records/statement.ts";
-import type { Asked } from "./model/asked.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import type { Denial } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke.ts";
 import { prepare } from "../../dispatch/plan/prepare.ts";
 import { questionAbout } from "../../dispatch/plan/question.ts";
 import { plainEvent } from "../../dispatch/record.ts";
 import { type Ask, ask } from "../../dispatch/request/ask.ts";
+import type { Asked } from "./model/asked.ts";
+import { statement } from "./model/verb.ts";
 import { personNamed } from "./who.ts";
 
 export interface Call {
@@ -93,7 +93,9 @@ function deniedTo({ asked }: Call, { code, reason, rule }: Denial): Refusal {
   if (code === "frozen")
     return refuse(code, `${asked.action} is blocked by the freeze ${rule}: ${reason}`, "Until when: `/ops freezes`");
   const signIn = code === "not-linked" || code === "groups-too-old";
-  const next = signIn ? "That person must sign in: `/ops login`" : "See “Rules” in docs/integrations/approval-service.md.";
+  const next = signIn
+    ? "That person must sign in: `/ops login`"
+    : "See “Rules” in docs/integrations/approval-service.md.";
   return refuse(
     code,
     `The policy refuses ${asked.action} for ${asked.who}. ${reason}`,

@@ -1,11 +1,11 @@
 // All that a caller can do: ask, look at its own requests, wait for them, and withdraw them.
 import { parseRequestId } from "../../core/ids.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
 import { callerKey, statementIn } from "../../core/records/statement.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { type Sent, type Taken, take } from "./take.ts";

@@ -1,17 +1,17 @@
 // `POST /approvals` from its text on: one request for each idempotency key, within the caller's limits.
 import { parameterLines } from "../../changes/statement.ts";
-import { keyName } from "./model/verb.ts";
-import { digestOf } from "../../core/json/digest.ts";
 import { newNonce } from "../../core/ids.ts";
+import { digestOf } from "../../core/json/digest.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";
 import type { RequestReads } from "../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { readAsked, wrongKey } from "./model/asked.ts";
 import { credentialsIn, withCredentials } from "./model/credentials.ts";
 import { wrong } from "./model/strict-json.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import { keyName } from "./model/verb.ts";
 import { type Call, propose, recordRefusal } from "./propose.ts";
 
 export interface Sent {

@@ -1,12 +1,12 @@
 // One look at a running canary. It only moves forward: the way back is the undo of its timed change.
-import type { CanaryCourse, CanaryReading, PlannedCanary, Split } from "../../core/records/canary.ts";
+
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import type { CanaryCourse, CanaryReading, PlannedCanary, Split } from "../../core/records/canary.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { TimedChange } from "../../core/records/timed.ts";
-import { splitAt, splitPatch, whyNotAccepted } from "../../kubernetes/routes.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { viewFor, writeDeadlineMs } from "../../dispatch/execute/executing.ts";
@@ -14,6 +14,7 @@ import { plainEvent } from "../../dispatch/record.ts";
 import { endEarly } from "../../dispatch/timed/record.ts";
 import { recordOutcome } from "../../dispatch/timed/tell.ts";
 import { holds, lookAtTimed, outcomeOf } from "../../dispatch/timed/undo.ts";
+import { splitAt, splitPatch, whyNotAccepted } from "../../kubernetes/routes.ts";
 import { measure, stillAllowed } from "./measure.ts";
 import { showCanary } from "./show.ts";
 import { verdictOf } from "./verdict.ts";

@@ -1,13 +1,13 @@
 // What a canary reads before it moves on: whether it is still allowed, and how its new version does.
 import { isEnough } from "../../approvals/policy/steps.ts";
-import type { PlannedCanary } from "../../core/records/canary.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Served } from "../../core/ports/gauge.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { PlannedCanary } from "../../core/records/canary.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideAgain } from "../../dispatch/decide/decide-again.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { requesterOf, whyAnother } from "../../dispatch/decide/requester.ts";

@@ -2,14 +2,14 @@
 import { checkOneCluster, viewOf } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import type { Canaries } from "./model/port.ts";
 import { refuse } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { whyNoMetrics } from "../runbooks/metric.ts";
-import { whyNotTheirs } from "../runbooks/steer.ts";
 import { plainEvent } from "../../dispatch/record.ts";
 import { endEarly, whyTaken } from "../../dispatch/timed/record.ts";
+import { whyNoMetrics } from "../runbooks/metric.ts";
+import { whyNotTheirs } from "../runbooks/steer.ts";
+import type { Canaries } from "./model/port.ts";
 
 export function canariesPort(deps: Deps, person: Person): Canaries {
   return {

@@ -1,9 +1,8 @@
 // The living message of a canary, and the plot at its end.
-import { type CanaryReading, type PlannedCanary, stepsText } from "../../core/records/canary.ts";
+
 import { listAt, mapAt, numberAt } from "../../core/json/json.ts";
 import {
   type Attachment,
-  type Button,
   bold,
   code,
   type Icon,
@@ -12,15 +11,10 @@ import {
   type Part,
 } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import { type CanaryReading, type PlannedCanary, stepsText } from "../../core/records/canary.ts";
 import type { TimedChange } from "../../core/records/timed.ts";
+import { stopButton } from "../../dispatch/render/canary-button.ts";
 import { percentText } from "./verdict.ts";
-
-export const stopButton = (id: string): Button => ({
-  action: "run-command",
-  label: "Stop and go back",
-  style: "danger",
-  value: `canary stop ${id}`,
-});
 
 /** Does nothing for other timed changes. */
 export async function showCanary(tx: Tx, timed: TimedChange): Promise<void> {

@@ -1,6 +1,7 @@
 // Whether a canary's step has passed. What can't be known never passes.
-import { type CanaryCourse, type PlannedCanary, patienceMs } from "../../core/records/canary.ts";
+
 import type { Served } from "../../core/ports/gauge.ts";
+import { type CanaryCourse, type PlannedCanary, patienceMs } from "../../core/records/canary.ts";
 
 export interface Verdict {
   readonly kind: "wait" | "pass" | "fail";

@@ -1,11 +1,11 @@
 // `POST /github`. A delivery only names a run: the bot reads the rest from GitHub, and never calls an address from the body.
 
+import { plain, type Route } from "../../core/http/route.ts";
 import { digestOfText } from "../../core/json/digest.ts";
 import { textAt } from "../../core/json/json.ts";
-import type { NamedGate } from "../../core/ports/pipelines.ts";
 import { readJson } from "../../core/json/read-json.ts";
+import type { NamedGate } from "../../core/ports/pipelines.ts";
 import type { Delivery } from "./job.ts";
-import { plain, type Route } from "../../core/http/route.ts";
 
 export interface GithubWebhook {
   gates(): readonly NamedGate[];

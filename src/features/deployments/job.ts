@@ -1,15 +1,16 @@
 // Compares the deployments that wait in GitHub with the stored requests. A webhook only makes that happen sooner.
 import { noRequest } from "../../core/ids.ts";
-import { durationText } from "../../core/verbs/params.ts";
-import { gatesIn, type NamedGate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
+import type { NamedGate, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { Job } from "../../core/ports/store.ts";
+import { gatesIn } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
+import { endedUnapproved, requestFor } from "../../dispatch/request/deployments.ts";
 import { offerKey, propose } from "./propose.ts";
 import { reject } from "./reject.ts";
-import { endedUnapproved, requestFor } from "../../dispatch/request/deployments.ts";
 
 export interface Delivery {
   readonly instance: string;

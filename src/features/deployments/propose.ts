@@ -1,10 +1,12 @@
 // A waiting deployment becomes the request of whoever triggered it. Otherwise it is offered for a person to adopt.
-import { sentence } from "../../core/verbs/command-text.ts";
+
 import { bold, code, type Message, message } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { deploymentName, type NamedGate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { type Handling, replyAs } from "../../dispatch/handle.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { replyAs } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 

@@ -1,7 +1,7 @@
 // Works out what a delivery of the webhook changes about the stored alerts.
 
-import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
 import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
+import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
 import { hasEnded, type Listing } from "./record/alert-sources.ts";
 
 /** A second Alertmanager sends its copy after the peer timeout of 15 s, and retries for a while. */

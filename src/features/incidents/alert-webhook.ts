@@ -1,17 +1,17 @@
 // `POST /alertmanager`. Alertmanager repeats a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
-import type { SentAlert } from "../../core/records/alert.ts";
-import { firedAlert } from "../../core/records/alert.ts";
+import { mapInSlices } from "../../core/async/turns.ts";
 import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import type { Route } from "../../core/http/route.ts";
+import { plain } from "../../core/http/route.ts";
 import { digestOfText } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { at, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
-import { mapInSlices } from "../../core/async/turns.ts";
-import type { Route } from "../../core/http/route.ts";
-import { plain } from "../../core/http/route.ts";
+import type { SentAlert } from "../../core/records/alert.ts";
+import { firedAlert } from "../../core/records/alert.ts";
 
 export interface AlertWebhook {
   /** null: the webhook is off. */

@@ -1,7 +1,8 @@
 // The channel that an incident left when it was made private is archived with the private one.
-import { changeIncident } from "./record/store-step.ts";
+
 import { isFirst } from "../../dispatch/once.ts";
-import type { TaskHandler } from "./jobs.ts";
+import { changeIncident } from "./record/store-step.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 /** Not at the move: the bot has messages to reduce there, and Slack lets nobody edit in an archived channel. */
 export const archivePublicRoom: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {

@@ -1,13 +1,14 @@
 // Compares the alerts of open incidents with Alertmanager's own list. The webhook says nothing while an alert is silenced.
 
+import type { IncidentReads } from "../../core/ports/incidents.ts";
 import { fingerprintOf, startOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident.ts";
-import type { IncidentReads } from "../../core/ports/incidents.ts";
+import { alertSources } from "../../dispatch/decide/alert-firing.ts";
+import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { alertSources, hasEnded, type Listing, listAlerts } from "./record/alert-sources.ts";
-import { ongoingIncidents } from "./record/find.ts";
 import type { AlertNews, BegunAlert } from "./alert-news.ts";
+import { hasEnded, type Listing, listAlerts } from "./record/alert-sources.ts";
 import { alertCheckJobs, isAbout, setTruncatedGroups, storeNews, withTaking } from "./take-alerts.ts";
 
 const checkEveryMs = 30_000;

@@ -1,12 +1,14 @@
 // Moves an incident out of a channel that a person archived or deleted. Slack sends the app no event for that, so the bot asks.
+
+import { bold } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident.ts";
-import { bold } from "../../core/messages/message.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { inNewRoom } from "./model/open.ts";
-import { headline, joinButton, notice } from "./model/words.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { postTo } from "./record/store-step.ts";
+import { inNewRoom } from "./model/open.ts";
+import { headline, joinButton } from "./model/words.ts";
 import { inSameRoom } from "./room.ts";
 
 /** An open incident gets a new channel at once, and one that has ended gets it when it is reopened. Throws `TryLater`. */

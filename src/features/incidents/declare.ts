@@ -1,15 +1,16 @@
 // A person declares an incident. It is stored before anything is asked of Slack, and jobs do the rest.
-import type { Asking } from "../../core/verbs/action.ts";
-import type { SeveritySource } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
+
 import type { Person } from "../../core/person.ts";
 import { refOf } from "../../core/person.ts";
-import type { Declaration, Incidents } from "../../core/ports/incidents.ts";
+import type { SeveritySource } from "../../core/records/incident.ts";
+import { isOngoing, mostOngoing } from "../../core/records/incident.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { isAboutTheSame, mostOngoing, openIncident } from "./model/open.ts";
-import type { Occasion } from "./model/step.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { ongoingIncidents } from "./record/find.ts";
+import { isAboutTheSame, openIncident } from "./model/open.ts";
+import type { Declaration, Incidents } from "./model/port.ts";
+import type { Occasion } from "./model/step.ts";
 import { storeStep } from "./record/store-step.ts";
 import { namedService, serviceInTitle } from "./service.ts";
 

@@ -1,18 +1,18 @@
 // Ends a grant or a silence of a resolved incident: record, effect, read back, tell the channel. It is retried until it is gone.
 
 import { parseRequestId } from "../../core/ids.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Effect } from "../../core/ports/effects.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import { notice } from "./model/words.ts";
-import { changeGrant } from "../access/store-grant.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { effectOf } from "../../dispatch/execute/effects.ts";
 import { writeDeadlineMs } from "../../dispatch/execute/executing.ts";
-import { changeIncident } from "./record/store-step.ts";
 import { withPowersNow } from "../../dispatch/request/powers.ts";
-import type { TaskHandler } from "./jobs.ts";
+import { changeGrant } from "../access/store-grant.ts";
+import { changeIncident } from "./record/store-step.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 /** A grant that is still there after this is named as a failure. */
 const patienceMs = 30_000;

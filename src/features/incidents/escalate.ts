@@ -1,14 +1,16 @@
 // Calls the on-call schedules one after the other while nobody leads. It does not wait for the channel.
 
 import { bold } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { escalationDue, schedulesFor } from "./model/due.ts";
 import { withPeople } from "./model/step.ts";
-import { headline, incidentIcon, leadButton, lengthText, notice, roomSpan } from "./model/words.ts";
-import type { Deps } from "../../dispatch/deps.ts";
-import { changeIncident, postTo } from "./record/store-step.ts";
-import type { TaskHandler } from "./jobs.ts";
+import { headline, incidentIcon, leadButton, lengthText, roomSpan } from "./model/words.ts";
+import { changeIncident } from "./record/store-step.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 interface Called {
   /** The steps that are taken with this one. */

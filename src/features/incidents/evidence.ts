@@ -1,33 +1,33 @@
 // The first answers in an incident's channel: the diagnosis, and the alert with its plot and links.
 
-import { pagesAbout } from "./model/related-pages.ts";
-import { signalsAbout } from "../../commands/diagnose/gather/signals.ts";
-import type { FiredAlert } from "../../core/records/alert.ts";
 import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
-import type { Incident, Service } from "../../core/records/incident.ts";
-import { serviceText } from "../../core/records/incident.ts";
 import { code, type Message } from "../../core/messages/message.ts";
-import { oneLine } from "../../core/text/one-line.ts";
-import type { Target } from "../../core/verbs/params.ts";
+import { buttonRow, notice } from "../../core/messages/notice.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Bookmark } from "../../core/ports/rooms.ts";
 import type { Systems } from "../../core/ports/systems.ts";
 import { noSystems } from "../../core/ports/systems.ts";
+import type { FiredAlert } from "../../core/records/alert.ts";
+import type { Incident, Service } from "../../core/records/incident.ts";
+import { channelOf, serviceText } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
+import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import type { Rated } from "./model/alerts.ts";
 import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
 import type { IncidentStep } from "./model/step.ts";
-import { channelOf } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
-import { buttonRow, commandButton, notice, refusalNotice } from "./model/words.ts";
-import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
-import type { Deps } from "../../dispatch/deps.ts";
-import { changeIncident } from "./record/store-step.ts";
-import { isFirst } from "../../dispatch/once.ts";
-import type { TaskHandler } from "./jobs.ts";
+import { commandButton, refusalNotice } from "./model/words.ts";
 import { readerOf, readFor } from "./read-for.ts";
+import { changeIncident } from "./record/store-step.ts";
 import { tellLack } from "./room.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 export const postDiagnosis: TaskHandler = async (handling, incident) => {
   const { deps } = handling;

@@ -1,20 +1,21 @@
 // What people do in an incident's channel without a command: they come, go, and mark messages.
 
+import type { Person } from "../../core/person.ts";
+import type { ChatEvent } from "../../core/ports/rooms.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isOngoing } from "../../core/records/incident.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import type { Person } from "../../core/person.ts";
-import type { ChatEvent } from "../../core/ports/rooms.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { handle } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { withPeople } from "./model/step.ts";
 import { catchUp } from "./model/summary.ts";
 import { refusalNotice } from "./model/words.ts";
-import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
-import { handle } from "../../dispatch/handle.ts";
-import { incidentIn } from "./record/find.ts";
-import { changeIncident, postTo } from "./record/store-step.ts";
 import { followMessage } from "./notes.ts";
+import { incidentIn } from "./record/find.ts";
+import { changeIncident } from "./record/store-step.ts";
 import { inSameRoom } from "./room.ts";
 
 /** Who comes sooner has missed nothing. */

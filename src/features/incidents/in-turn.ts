@@ -1,7 +1,7 @@
 // Clusters and outside systems may hang. Tasks that read them leave one worker free for channels and escalation.
 
 import type { Deps } from "../../dispatch/deps.ts";
-import type { TaskHandler } from "./jobs.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 const running = new WeakMap<Deps, { count: number }>();
 

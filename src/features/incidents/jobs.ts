@@ -1,29 +1,23 @@
 // Runs an incident's tasks. Each finds out from the store what is still to do, so it can run twice.
 
-import type { Incident } from "../../core/records/incident.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import type { IncidentTask } from "./model/tasks.ts";
-import { remindOwner } from "./follow-ups/remind.ts";
-import { syncTicket } from "./follow-ups/ticket.ts";
-import type { Handling } from "../../dispatch/handle.ts";
-import type { BoundTask } from "./record/bound.ts";
-import { fillCanvas } from "./reports/canvas.ts";
-import { postReport } from "./reports/post.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { archivePublicRoom } from "./archive-public.ts";
 import { decideRelaxedAgain, endBound } from "./end-bound.ts";
 import { escalate } from "./escalate.ts";
 import { postAlert, postDiagnosis } from "./evidence.ts";
+import { remindOwner } from "./follow-ups/remind.ts";
+import { syncTicket } from "./follow-ups/ticket.ts";
 import { inTurn } from "./in-turn.ts";
+import type { IncidentTask } from "./model/tasks.ts";
+import type { BoundTask } from "./record/bound.ts";
+import { fillCanvas } from "./reports/canvas.ts";
+import { postReport } from "./reports/post.ts";
 import { archiveRoom, createRoom, invitePeople, pinSummary, setTopic, tellLack } from "./room.ts";
+import type { TaskHandler } from "./task-handler.ts";
 import { remindOfUpdate } from "./updates.ts";
 import { vacateRoles } from "./vacate-roles.ts";
-
-export type TaskHandler = (
-  handling: Handling,
-  incident: Incident,
-  job: Job,
-) => Promise<undefined | { readonly againAt: number }>;
 
 const handlers: Readonly<Record<IncidentTask | BoundTask | "owner" | "ticket", TaskHandler>> = {
   "end-bound": endBound,

@@ -2,29 +2,29 @@
 
 import { digestJob } from "../../approvals/lifecycle/jobs.ts";
 import { nextStageJob } from "../../approvals/lifecycle/rings.ts";
-import { runMessage } from "../runbooks/model/run-message.ts";
-import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { refuse } from "../../core/refusal.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf, isOngoing } from "../../core/records/incident.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isCovered, isOver } from "../../core/records/request.ts";
 import { activeRunStates } from "../../core/records/run.ts";
-import { hasEnded } from "./model/life.ts";
-import { inNewRoom } from "./model/open.ts";
-import { channelOf } from "./model/step.ts";
-import { notice } from "./model/words.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { changeIncident, livingMessages, postTo } from "./record/store-step.ts";
 import { inRoomOf } from "../../dispatch/privacy/of-request.ts";
 import { idOnly, oldMessagesStay } from "../../dispatch/privacy/words.ts";
-import { runKey } from "../runbooks/store-run.ts";
 import { storeWithCard } from "../../dispatch/request/direct-cards.ts";
 import { cardKey } from "../../dispatch/request/messages.ts";
 import { follow } from "../../dispatch/request/transition.ts";
+import { runMessage } from "../runbooks/model/run-message.ts";
+import { runKey } from "../runbooks/store-run.ts";
+import { hasEnded } from "./model/life.ts";
+import { inNewRoom } from "./model/open.ts";
+import { changeIncident, livingMessages } from "./record/store-step.ts";
 
 const all = Number.MAX_SAFE_INTEGER;
 

@@ -1,18 +1,18 @@
 // People's own words in the timeline: notes and marked messages, which follow their edits and deletions.
 
-import type { Asking } from "../../core/verbs/action.ts";
-import { credentialRefusal } from "../../core/secrets/credentials.ts";
-import type { Incident } from "../../core/records/incident.ts";
-import { noteMost } from "../../core/records/incident.ts";
-import { oneLine } from "../../core/text/one-line.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { refOf } from "../../core/person.ts";
 import type { ChatEvent, ChatMessage } from "../../core/ports/rooms.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { noteMost } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Happening } from "./model/step.ts";
-import { notice } from "./model/words.ts";
+import { credentialRefusal } from "../../core/secrets/credentials.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import type { Happening } from "./model/step.ts";
 import { changeIncident, recordHappening } from "./record/store-step.ts";
 
 const keyOf = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;

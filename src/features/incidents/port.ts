@@ -1,20 +1,20 @@
 // What the verbs about incidents are handed.
 
-import type { Asking } from "../../core/verbs/action.ts";
-import type { Incident } from "../../core/records/incident.ts";
-import type { Incidents } from "../../core/ports/incidents.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
+import type { Incident } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { actOn } from "./model/life.ts";
-import { mergeSteps } from "./model/merge.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { findIncident, findToChange } from "./record/find.ts";
-import { changeIncident, storeStep } from "./record/store-step.ts";
 import { leaveClosedRoom } from "./closed-room.ts";
 import { declareIncident, occasionOf } from "./declare.ts";
 import { makePrivate } from "./make-private.ts";
+import { actOn } from "./model/life.ts";
+import { mergeSteps } from "./model/merge.ts";
+import type { Incidents } from "./model/port.ts";
 import { addNote } from "./notes.ts";
+import { findIncident, findToChange } from "./record/find.ts";
+import { changeIncident, storeStep } from "./record/store-step.ts";
 import { namedService } from "./service.ts";
 import { sendUpdate } from "./updates.ts";
 

@@ -1,19 +1,19 @@
 // Reads that the bot types for an incident: with the rights of whoever named its service, never with its own.
 
 import { accountPerson, accountPrefix } from "../../core/account.ts";
-import type { Asking } from "../../core/verbs/action.ts";
-import { escapedText } from "../../core/verbs/command-text.ts";
-import type { Incident } from "../../core/records/incident.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { channelOf } from "./model/step.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
 import { settle } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { readAs } from "../../dispatch/read.ts";

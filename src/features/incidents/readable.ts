@@ -1,12 +1,13 @@
 // Incidents as a person may read them: without what the bot read in a place where a rule denies them that.
-import { placesOf } from "../../kubernetes/live/places.ts";
-import type { Incident, TimelineKind } from "../../core/records/incident.ts";
-import type { Target } from "../../core/verbs/params.ts";
+
 import type { Person } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import type { Incident, TimelineKind } from "../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Deps } from "../../dispatch/deps.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { deniedRead } from "../../dispatch/decide/readable-clusters.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
 
 type IncidentPorts = Pick<Ports, "incidents" | "incidentReports">;
 

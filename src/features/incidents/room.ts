@@ -1,18 +1,19 @@
 // An incident's channel: created, given a topic and a pinned summary, filled with people, and archived.
 
-import type { Incident } from "../../core/records/incident.ts";
 import { person } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/rooms.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { channelOf } from "./model/step.ts";
-import { notice, refusalNotice, topicOf } from "./model/words.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { moveWork } from "./make-private.ts";
+import { refusalNotice, topicOf } from "./model/words.ts";
 import { changeIncident, summaryKey } from "./record/store-step.ts";
 import { postFinalReport } from "./reports/post.ts";
-import { isFirst } from "../../dispatch/once.ts";
-import type { TaskHandler } from "./jobs.ts";
-import { moveWork } from "./make-private.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 /** Archived channels keep their names, and so do those of an earlier installation. */
 const namesToTry = 10;

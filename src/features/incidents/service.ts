@@ -1,16 +1,17 @@
 // Which service an incident is about. The cluster is asked with the person's rights, but may be what is down.
-import type { Asking } from "../../core/verbs/action.ts";
+
 import type { Service } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { namesIn } from "./model/open.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isBuiltInKind } from "../../dispatch/parse/kind-words.ts";
 import { channelDefaults } from "../../dispatch/parse/place.ts";
-import type { PlaceContext } from "../../dispatch/parse/resolve.ts";
 import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
+import type { PlaceContext } from "../../dispatch/parse/target-query.ts";
+import { namesIn } from "./model/open.ts";
 
 const patienceMs = 1_500;
 /** More words of a title are not looked up. */

@@ -2,26 +2,28 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
-import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
 import { noRequest } from "../../core/ids.ts";
-import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
 import type { KnownAlert } from "../../core/ports/incidents.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import type { Rated } from "./model/alerts.ts";
-import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "./model/alerts.ts";
-import { isAboutTheSame, mostOngoing, openIncident } from "./model/open.ts";
-import type { Happening, IncidentStep } from "./model/step.ts";
-import { commandButton, notice } from "./model/words.ts";
+import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing, mostOngoing } from "../../core/records/incident.ts";
+import { alertSources } from "../../dispatch/decide/alert-firing.ts";
+import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { alertSources, listAlerts } from "./record/alert-sources.ts";
-import { ongoingIncidents } from "./record/find.ts";
-import { storeStep } from "./record/store-step.ts";
 import { type AlertNews, type BegunAlert, needsCheck, newsOf } from "./alert-news.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
+import type { Rated } from "./model/alerts.ts";
+import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "./model/alerts.ts";
+import { isAboutTheSame, openIncident } from "./model/open.ts";
+import type { Happening, IncidentStep } from "./model/step.ts";
+import { commandButton } from "./model/words.ts";
+import { listAlerts } from "./record/alert-sources.ts";
+import { storeStep } from "./record/store-step.ts";
 
 /** Incidents that alerts open on one cluster within this time probably have one cause. */
 const linkedWithinMs = 300_000;

@@ -1,25 +1,19 @@
 // Updates for stakeholders: a person sends them, and the bot reminds of them.
 
-import type { Incident } from "../../core/records/incident.ts";
 import { bold, message, person } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf } from "../../core/records/incident.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { reminderDue } from "./model/due.ts";
 import { hasEnded } from "./model/life.ts";
-import { channelOf } from "./model/step.ts";
-import {
-  commandButton,
-  headline,
-  incidentIcon,
-  lengthText,
-  notice,
-  roomSpan,
-  updateButton,
-} from "./model/words.ts";
-import type { Deps } from "../../dispatch/deps.ts";
-import { changeIncident, postTo } from "./record/store-step.ts";
-import type { TaskHandler } from "./jobs.ts";
+import { commandButton, headline, incidentIcon, lengthText, roomSpan, updateButton } from "./model/words.ts";
+import { changeIncident } from "./record/store-step.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 /** The update of a private incident stays in its own channel. Answers where it goes. */
 export async function sendUpdate(deps: Deps, { id }: Incident, text: string, actor: Person): Promise<string | Refusal> {

@@ -1,9 +1,11 @@
 // Takes an incident's roles from deactivated people. Without a lead, the escalation starts again.
+
+import { notice } from "../../core/messages/notice.ts";
 import { incidentRoles, isOngoing } from "../../core/records/incident.ts";
-import { leadButton, notice } from "./model/words.ts";
 import { isDeactivated } from "../../dispatch/deactivated.ts";
+import { leadButton } from "./model/words.ts";
 import { changeIncident } from "./record/store-step.ts";
-import type { TaskHandler } from "./jobs.ts";
+import type { TaskHandler } from "./task-handler.ts";
 
 export const vacateRoles: TaskHandler = async ({ deps }, { id, roles }) => {
   for (const role of incidentRoles) {

@@ -1,12 +1,13 @@
 // The end of `validate`: a Job that has ended well has not passed yet. Its result says that.
-import { readDataset, shortName } from "./model/dataset.ts";
-import { hasPassed, resultWords } from "./model/gate.ts";
+
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Validation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Acting } from "../../dispatch/execute/executing.ts";
+import type { Acting } from "../../dispatch/handling.ts";
 import { datasetNamed } from "./gate.ts";
+import { readDataset, shortName } from "./model/dataset.ts";
+import { hasPassed, resultWords } from "./model/gate.ts";
 import { datasetsPort } from "./port.ts";
 
 interface Following {

@@ -1,9 +1,5 @@
 // The gate of a dataset that the configuration names, as it is now: for rules of the policy and for steps of runbooks.
 import { gatesNeeded } from "../../approvals/policy/match-gate.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { readDataset } from "./model/dataset.ts";
-import { standingOf } from "./model/find.ts";
-import type { Gate } from "./model/gate.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
@@ -11,6 +7,10 @@ import { datasetIn, type GateResult } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { readDataset } from "./model/dataset.ts";
+import { standingOf } from "./model/find.ts";
+import type { Gate } from "./model/gate.ts";
 import { datasetsPort, type Reader } from "./port.ts";
 import type { LogRules } from "./rights.ts";
 

@@ -1,8 +1,9 @@
 // The results that outlive their Jobs.
-import { hasPassed } from "./model/gate.ts";
+
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import { mostValidations, type Validation } from "../../core/records/quality.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { hasPassed } from "./model/gate.ts";
 
 /** By uid: a CronJob that takes over a name does not take over what passed. */
 const idOf = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;

@@ -1,17 +1,18 @@
 // The validations of datasets: read from their Jobs with one person's rights, and kept for when the Jobs are gone.
-import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { formatOf, shortName } from "./model/dataset.ts";
-import { createdAt, readJob } from "./model/read-job.ts";
+
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import type { Dataset, Datasets, Validations } from "./model/port.ts";
 import { mostValidations, type Validation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { jobStatus } from "../../kubernetes/job-status.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { jobStatus } from "../../kubernetes/job-status.ts";
+import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import { historyOf, keep, merged } from "./history.ts";
+import { formatOf, shortName } from "./model/dataset.ts";
+import type { Dataset, Datasets, Validations } from "./model/port.ts";
+import { createdAt, readJob } from "./model/read-job.ts";
 import { type LogRules, logRulesOf, whyNoLogs } from "./rights.ts";
 
 export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;

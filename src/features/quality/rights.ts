@@ -1,11 +1,12 @@
 // A result comes from a log. Whoever may not read that log sees no result, nor one that somebody else has read.
-import { shortName } from "./model/dataset.ts";
+
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Validation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checksPort } from "../checks/port.ts";
+import { shortName } from "./model/dataset.ts";
 
 /** The policy's word on the log of a Job or a pod; null where it may be read. */
 export type LogRules = (object: ObjectRef) => Refusal | null;

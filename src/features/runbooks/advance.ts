@@ -1,15 +1,15 @@
 // The job of a run: it takes the run as far as it can go now. All that it knows is in the store, so it can die at any await.
 
 import { stepTitle } from "../../changes/procedure.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { Run } from "../../core/records/run.ts";
 import { activeRunStates, isActive } from "../../core/records/run.ts";
-import { redact } from "../../core/secrets/secrets.ts";
 import { fill } from "../../core/runbooks/fill.ts";
-import { rememberIn } from "../checks/remember.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
+import { rememberIn } from "../checks/remember.ts";
 import { approvalOf } from "./approval-of.ts";
 import { approvalTurn, changeTurn, undoTurn } from "./ask-step.ts";
 import { afterResult, movedTo } from "./course.ts";

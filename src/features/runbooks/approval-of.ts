@@ -1,9 +1,9 @@
 // The request in which a procedure was approved. Plan and votes are fixed once it has started, so a long one is read once.
 
-import type { RequestId } from "../../core/ids.ts";
 import { kept } from "../../core/async/kept.ts";
-import { procedureIn } from "../../core/records/plan.ts";
+import type { RequestId } from "../../core/ids.ts";
 import type { Store } from "../../core/ports/store.ts";
+import { procedureIn } from "../../core/records/plan.ts";
 import type { ProcedureChange } from "../../core/records/procedure.ts";
 import type { Request } from "../../core/records/request.ts";
 

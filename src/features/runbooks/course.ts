@@ -1,9 +1,9 @@
 // The course of a run: which step comes after a result, and what is said at the end. Pure.
 
 import { stepTitle } from "../../changes/procedure.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import type { ProcedureChange, Step } from "../../core/records/procedure.ts";
 import type { Run, StepResult, Trouble, Turn } from "../../core/records/run.ts";
+import { durationText } from "../../core/verbs/params.ts";
 
 const recentKept = 6;
 

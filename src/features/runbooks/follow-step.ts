@@ -2,11 +2,11 @@
 
 import { changedBeforeStart } from "../../approvals/lifecycle/course.ts";
 import type { RequestId } from "../../core/ids.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { outputOf } from "./output.ts";

@@ -1,23 +1,23 @@
 // What a step's Job wrote: kept after its pod is gone, and shown to whoever may read logs there.
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
-import { isJobKind } from "./model/step-verbs.ts";
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import type { Plan } from "../../core/records/plan.ts";
-import { objectChanges } from "../../core/records/plan.ts";
 import { askerOf } from "../../core/policy/policy.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import type { Output, StepResult } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Output, StepResult } from "../../core/records/run.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import { isJobKind } from "./model/step-verbs.ts";
 import type { AtTurn } from "./turn.ts";
 import { personAtTurn } from "./turn.ts";
 

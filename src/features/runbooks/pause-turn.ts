@@ -1,14 +1,14 @@
 // The turns of steps that change nothing: waits, metrics, questions and commands that read.
 
-import { durationText } from "../../core/verbs/params.ts";
 import type { Command } from "../../core/records/procedure.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Pause } from "../../core/runbooks/runbook.ts";
 import { fill } from "../../core/runbooks/fill.ts";
+import type { Pause } from "../../core/runbooks/runbook.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
-import { whyClosed } from "../quality/step.ts";
 import { readAs } from "../../dispatch/read.ts";
 import { deadlineOf } from "./course.ts";
+import { whyClosed } from "./gate.ts";
 import { readMetric } from "./metric.ts";
 import { invokeStep } from "./plan-step.ts";
 import type { AtTurn, Move } from "./turn.ts";

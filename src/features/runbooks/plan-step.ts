@@ -1,19 +1,19 @@
 // One command of a procedure, planned as the world is now; and what such a plan reaches.
 
-import { verbOf } from "./model/step-verbs.ts";
-import type { Asking } from "../../core/verbs/action.ts";
 import { digestOfText, shortDigest } from "../../core/json/digest.ts";
-import { releaseIn } from "../../core/records/helm.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import { fullName } from "../../core/kube/kube.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
-import type { Ports } from "../../core/ports/index.ts";
 import type { Command } from "../../core/records/procedure.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Executing } from "../../dispatch/execute/executing.ts";
+import type { Executing } from "../../dispatch/handling.ts";
+import { verbOf } from "../../dispatch/hooks.ts";
 import type { Invoked } from "../../dispatch/parse/invoke.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { isBuiltInKind } from "../../dispatch/parse/kind-words.ts";
@@ -34,7 +34,7 @@ export async function invokeStep(
   asking: Asking,
 ): Promise<StepInvoked | Refusal> {
   const { verb, cluster, namespace } = command;
-  const action = verbOf(deps.verbs, verb);
+  const action = verbOf(deps, verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "List of commands: `/ops help`");
   const said = { now: asking.requestedAt, zone: asking.person.zone, cluster, namespace };

@@ -1,9 +1,9 @@
 // What verbs may ask of runbooks, runs and schedules, made of dispatch's own parts.
 
-import type { Procedures } from "../../core/ports/procedures.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import type { Procedures } from "./model/port.ts";
 import { resultsFor } from "./output.ts";
 import type { Planner } from "./plan-step.ts";
 import { rehearseCommands, rehearseRunbook, rehearseSchedule } from "./rehearse-whole.ts";

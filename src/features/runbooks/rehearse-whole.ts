@@ -1,22 +1,22 @@
 // A runbook, or a command on a schedule, as the change that people approve.
 
-import { chosenRunbook, whyNoPlace } from "./model/chosen.ts";
-import { runRunbook } from "../../commands/runbooks/run-runbook.ts";
-import type { Asking } from "../../core/verbs/action.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import type { Rehearsed, TypedStep } from "../../core/ports/procedures.ts";
-import { enginesIn } from "../../core/ports/query-engine.ts";
+import { enginesIn } from "../../core/ports/systems.ts";
 import type { Command, ProcedureChange, Repeat, Step } from "../../core/records/procedure.ts";
+import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Runbook } from "../../core/runbooks/runbook.ts";
 import { fill } from "../../core/runbooks/fill.ts";
+import type { Runbook } from "../../core/runbooks/runbook.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { channelDefaults } from "../../dispatch/parse/place.ts";
 import { spelledOut } from "../../dispatch/parse/respell.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { chosenRunbook, whyNoPlace } from "./model/chosen.ts";
+import type { Rehearsed, TypedStep } from "./model/port.ts";
 import type { Planner } from "./plan-step.ts";
 import { invokeStep, planStep, withExactTargets } from "./plan-step.ts";
 import { askingAhead, rehearseSteps } from "./rehearse.ts";
@@ -49,7 +49,7 @@ export async function rehearseSchedule(planner: Planner, repeat: Repeat, asking:
       : `scale ${it} ${to}`,
   );
   const parsed = parse(text, deps.verbs);
-  if (isRefusal(parsed) || parsed.action.name !== runRunbook.name || parsed.dryRun)
+  if (isRefusal(parsed) || parsed.action.name !== runRunbookVerb || parsed.dryRun)
     return rehearseTyped(planner, { ...repeat, command: text }, asking);
   if (repeat.timing.backAtMinute !== null)
     return refuse(

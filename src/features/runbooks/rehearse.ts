@@ -3,26 +3,27 @@
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { impliedByPlan } from "../../changes/implied.ts";
 import { stepTitle } from "../../changes/procedure.ts";
-import { readLive } from "../../kubernetes/live/live.ts";
-import { createStep, verbOf } from "./model/step-verbs.ts";
-import type { Asking } from "../../core/verbs/action.ts";
 import { mapAt } from "../../core/json/json.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
+import type { StepQuestion } from "../../core/policy/policy.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { objectChanges, withObjects } from "../../core/records/plan.ts";
-import type { StepQuestion } from "../../core/policy/policy.ts";
 import type { ApprovedStep, Command, Step } from "../../core/records/procedure.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
 import { fill, ownValues } from "../../core/runbooks/fill.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
+import { verbOf } from "../../dispatch/hooks.ts";
 import { aboutPlan, alsoAsked, questionOfRead, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
-import { whyClosed } from "../quality/step.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { whyClosed } from "./gate.ts";
 import { readMetric } from "./metric.ts";
+import { createStep } from "./model/step-verbs.ts";
 import type { Planner, StepInvoked } from "./plan-step.ts";
 import { invokeStep, planStep, reachOf, targetObjects, withExactTargets } from "./plan-step.ts";
 import { ofStep } from "./steps-of.ts";
@@ -228,7 +229,7 @@ function changing(
   const risks = [...plan.risks, ...permitted];
   const where = whereOf(planner.deps);
   const about = aboutPlan({ changes: plan.changes, risks }, where);
-  const action = verbOf(planner.deps.verbs, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
+  const action = verbOf(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
   const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
   const asks: StepQuestion = {
     step: stepTitle(step),

@@ -1,21 +1,21 @@
 // The job of a schedule: at each of its times it starts a run or says why not, and moves on in the same transaction.
 
 import { haltedNow } from "../../approvals/lifecycle/words.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
 import { askerOf } from "../../core/policy/policy.ts";
 import type { Job } from "../../core/ports/store.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Schedule } from "../../core/records/run.ts";
 import { isActive } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import type { Timing } from "../../core/time/timing.ts";
 import { momentText } from "../../core/time/zone.ts";
-import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isPassing } from "../../dispatch/execute/execute.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { stepQuestions } from "../../dispatch/plan/step-questions.ts";
 import { plainEvent } from "../../dispatch/record.ts";
 import { agentsHalted, haltNow } from "../../dispatch/request/on-hold.ts";

@@ -4,16 +4,16 @@ import { changeView } from "../../changes/view.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { ProcedureChange } from "../../core/records/procedure.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isActive } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { lostOrHalted } from "../../dispatch/execute/step.ts";
+import type { CutShort, Executing, One } from "../../dispatch/handling.ts";
+import { transition } from "../../dispatch/request/transition.ts";
 import { beginRun } from "./store-run.ts";
 import { beginSchedule } from "./store-schedule.ts";
-import { transition } from "../../dispatch/request/transition.ts";
-import type { CutShort, Executing, One } from "../../dispatch/execute/executing.ts";
-import { lostOrHalted } from "../../dispatch/execute/step.ts";
 
 type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 

@@ -2,16 +2,16 @@
 
 import { mayStop } from "../../approvals/quorum/who-counts.ts";
 import { stepTitle } from "../../changes/procedure.ts";
-import { noSuchRun, noSuchSchedule } from "./model/chosen.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import { isHuman, refOf } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Run, Schedule } from "../../core/records/run.ts";
 import { isActive, needsTakeover } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { noSuchRun, noSuchSchedule } from "./model/chosen.ts";
 import { recordOfRun, storeRun, wakeJob } from "./store-run.ts";
 import { endSchedule } from "./store-schedule.ts";
 

@@ -1,19 +1,19 @@
 // A runbook with its parameters filled in, as one list of steps through which a run only moves forward.
 
 import { stepTitle } from "../../changes/procedure.ts";
-import { createStep } from "./model/step-verbs.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import type { Command, Step, Work } from "../../core/records/procedure.ts";
 import { runLabel } from "../../core/records/procedure.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
 import { fill } from "../../core/runbooks/fill.ts";
-import type { Verbs } from "../../dispatch/parse/parse.ts";
+import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
 import { boundsWords } from "./metric.ts";
+import { createStep } from "./model/step-verbs.ts";
 
 interface Filling {
   readonly runbook: Runbook;

@@ -1,12 +1,11 @@
 // A run is stored with its message, its records and its jobs: all of them or none.
 
-import { runMessage } from "./model/run-message.ts";
-import type { AuditCode } from "../../core/records/audit.ts";
 import { canonicalJson, digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { message, person } from "../../core/messages/message.ts";
-import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
+import type { AuditCode } from "../../core/records/audit.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { ProcedureChange } from "../../core/records/procedure.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Run } from "../../core/records/run.ts";
@@ -16,6 +15,7 @@ import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { Recorded } from "../../dispatch/record.ts";
 import { plainEvent } from "../../dispatch/record.ts";
+import { runMessage } from "./model/run-message.ts";
 import { callForTakeover, notifyOfFailedCleanup } from "./takeover-call.ts";
 
 type Storing = Pick<Deps, "clock" | "channels">;

@@ -1,18 +1,18 @@
 // A schedule is stored with its job, and ends with its record.
 
-import { noSuchSchedule } from "./model/chosen.ts";
-import type { TemporaryThing } from "../../core/records/access.ts";
-import type { AuditEvent } from "../../core/records/audit.ts";
+import { nextTime } from "../../core/cron/times.ts";
 import type { Person } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
 import type { Repeat } from "../../core/records/procedure.ts";
-import type { Refusal } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Schedule } from "../../core/records/run.ts";
-import { nextTime } from "../../core/cron/times.ts";
+import type { Refusal } from "../../core/refusal.ts";
 import { append } from "../../dispatch/append.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { plainEvent } from "../../dispatch/record.ts";
+import { noSuchSchedule } from "./model/chosen.ts";
 import { notice } from "./store-run.ts";
 
 /** Refuses, before it writes anything, where the schedule that it replaces has ended since. */

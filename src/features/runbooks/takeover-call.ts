@@ -1,12 +1,12 @@
 // Calls the approvers of a run whose cleanup is refused for its requester.
 import { stepTitle } from "../../changes/procedure.ts";
-import { takeoverButton } from "./model/run-message.ts";
 import { type Message, message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { approvingUsers } from "../../core/records/request.ts";
 import type { Run } from "../../core/records/run.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { takeoverButton } from "./model/run-message.ts";
 
 type Calling = Pick<Deps, "channels" | "clock">;
 

@@ -1,17 +1,17 @@
 // What the kinds of step share: what they are handed at their turn, and what they answer.
 
 import type { Message } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
 import type { ApprovedStep, ProcedureChange } from "../../core/records/procedure.ts";
-import type { Refusal } from "../../core/refusal.ts";
-import type { RefusalCode } from "../../core/refusal-codes.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Run, StepResult, Turn } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { ownValues } from "../../core/runbooks/fill.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
 import { isPassing } from "../../dispatch/execute/execute.ts";
-import type { Handling } from "../../dispatch/handle.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { deadlineOf } from "./course.ts";
 
 export interface AtTurn {

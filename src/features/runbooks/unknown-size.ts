@@ -1,8 +1,8 @@
 // Today's replicas say nothing of a later `scale` where an earlier step changes them, or where they are already as it wants them.
 import { numberAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
 
 export const setsReplicas = ({ verb }: Pick<Plan, "verb">): boolean => verb === "scale" || verb === "resize";
 

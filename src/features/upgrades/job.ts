@@ -1,24 +1,24 @@
 // Moves an upgrade window on: it announces, counts down and reports. After a restart it goes on from the store.
 
-import { readVersions } from "./model/read-versions.ts";
-import { askerName } from "../../core/records/agent.ts";
-import type { Checking } from "../../core/verbs/check.ts";
-import { isInWindow } from "../../core/records/freezes.ts";
 import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
-import { changesOnlySettings } from "../../core/records/plan.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
+import { askerName } from "../../core/records/agent.ts";
+import { isInWindow } from "../../core/records/freezes.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import { changesOnlySettings } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { notice } from "../incidents/model/words.ts";
-import { movedVersions, type VersionsRead } from "../../kubernetes/versions.ts";
+import type { Checking } from "../../core/verbs/check.ts";
 import { append } from "../../dispatch/append.ts";
 import { unattended } from "../../dispatch/decide/unattended.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handle.ts";
-import { postTo } from "../incidents/record/store-step.ts";
+import type { Handling } from "../../dispatch/handling.ts";
 import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import { plainEvent } from "../../dispatch/record.ts";
+import { movedVersions, type VersionsRead } from "../../kubernetes/versions.ts";
+import { readVersions } from "./model/read-versions.ts";
 import { countdownMessage, timeLeft, type WindowReport, windowReportMessage, windowTitle } from "./render.ts";
 import { storedWindow, storeWindow, type UpgradeWindow } from "./stored.ts";
 

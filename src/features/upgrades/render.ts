@@ -1,10 +1,10 @@
 // The countdown of an upgrade window, and its report.
 
 import { notRead } from "../../changes/render/gaps.ts";
-import { windowPlaceWords } from "../../core/records/freezes.ts";
 import { code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { windowPlaceWords } from "../../core/records/freezes.ts";
 import { visible } from "../../core/text/visible.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import type { UpgradeWindow } from "./stored.ts";
 
 const minuteMs = 60_000;

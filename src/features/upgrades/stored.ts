@@ -1,12 +1,13 @@
 // An upgrade window as it is stored from its approval until its report. Its freeze alone decides what is frozen.
-import { readSetFreezes, type WindowPlace } from "../../core/records/freezes.ts";
+
 import type { Json } from "../../core/json/json.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
+import { readSetFreezes, type WindowPlace } from "../../core/records/freezes.ts";
 import type { Request } from "../../core/records/request.ts";
-import type { VersionsRead } from "../../kubernetes/versions.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { entryOf, withEntry } from "../../dispatch/execute/setting-entry.ts";
+import type { VersionsRead } from "../../kubernetes/versions.ts";
 
 export interface UpgradeWindow {
   readonly name: string;

@@ -1,11 +1,11 @@
 // The schedules together: each asked of its keeper now and then, and remembered until that is too old.
 
-import { orCommands } from "../../core/verbs/command-text.ts";
-import { nearest } from "../../core/text/nearest.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { OnCall, Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
 import { shiftsAt } from "./shifts.ts";
 
 export interface Schedule {

@@ -1,11 +1,12 @@
 // `alerts`: what is firing, the worst and newest first, in the few lines that a phone shows.
 import { formatServer } from "../../core/config/cluster-scope.ts";
-import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { isElsewhere, isNarrowed } from "./clusters.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
+import type { Alert } from "./port.ts";
 import { alertsMessage } from "./render.ts";
-import { type Alert, system } from "./system.ts";
+import { system } from "./system.ts";
 
 export const alerts = system.read({
   name: "alerts",

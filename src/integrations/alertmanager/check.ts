@@ -1,14 +1,15 @@
 // The routine check of silences: those that last long, repeat another, or pile up.
 
-import type { Check, Checking, Verdict } from "../../core/verbs/check.ts";
-import { clusterIn } from "../../core/verbs/params.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
+import type { Check, Checking, Verdict } from "../../core/verbs/check.ts";
+import { clusterIn } from "../../core/verbs/params.ts";
 import { placesOfInstance } from "../system/choose.ts";
 import { silencesElsewhere } from "./clusters.ts";
+import type { Alertmanager } from "./port.ts";
 import { matchersText, type Silence } from "./silence-data.ts";
-import { type Alertmanager, system } from "./system.ts";
+import { system } from "./system.ts";
 
 const dayMs = 86_400_000;
 const mostDays = 7;

@@ -7,7 +7,7 @@ import {
   valuesPattern,
 } from "../../core/config/cluster-scope.ts";
 import type { Matcher } from "./matchers.ts";
-import type { Alert } from "./system.ts";
+import type { Alert } from "./port.ts";
 
 /** Whether the command is narrowed to a cluster: a label is configured, and the matchers don't choose by it themselves. */
 export const isNarrowed = ({ matcher }: ClusterView, typed: readonly Matcher[]): boolean =>

@@ -1,12 +1,12 @@
 // What approved requests may change in Alertmanager: a silence is made, or ended.
 import { textAt } from "../../core/json/json.ts";
-import { readDuration } from "../../core/verbs/params.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect, EffectKey, EffectsOf, Sent } from "../../core/ports/effects.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { readDuration } from "../../core/verbs/params.ts";
 import { readMatchers } from "./matchers.ts";
+import type { Alertmanager } from "./port.ts";
 import { commentOf, matcherJson, matchersText, thingOf } from "./silence-data.ts";
-import type { Alertmanager } from "./system.ts";
 
 export const makeSilence = "silence";
 export const endSilence = "end";

@@ -1,12 +1,26 @@
 // Alerts as a short list: those of one name stand together, and those that nobody is notified of are only counted.
 
-import { alertTitle, type FiredAlert, firedAlert } from "../../core/records/alert.ts";
-import { type ClusterScope, clusterOfLabels, defaultLabel, formatUnknownCluster } from "../../core/config/cluster-scope.ts";
-import { escapedText } from "../../core/verbs/command-text.ts";
+import {
+  type ClusterScope,
+  clusterOfLabels,
+  defaultLabel,
+  formatUnknownCluster,
+} from "../../core/config/cluster-scope.ts";
 import type { Button } from "../../core/messages/message.ts";
-import { bold, code, type Icon, type Message, message, type Piece, type Span, time } from "../../core/messages/message.ts";
+import {
+  bold,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Piece,
+  type Span,
+  time,
+} from "../../core/messages/message.ts";
+import { alertTitle, type FiredAlert, firedAlert } from "../../core/records/alert.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import type { Alert } from "./system.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { Alert } from "./port.ts";
 
 /** Of one name, so that one noisy rule does not hide the others. */
 const ofOneMost = 3;

@@ -1,10 +1,10 @@
 // The alerts about a place, with the object that each names by the labels of the usual rules.
 
-import { firedAlert } from "../../core/records/alert.ts";
 import { type ClusterScope, defaultLabel } from "../../core/config/cluster-scope.ts";
 import type { Signal, Signals } from "../../core/ports/signals.ts";
+import { firedAlert } from "../../core/records/alert.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Alert, Alertmanager } from "./system.ts";
+import type { Alert, Alertmanager } from "./port.ts";
 
 /** Label → the kind that it names, the nearest to the trouble first. Source: kubernetes-monitoring/kubernetes-mixin, alerts. */
 const kinds = {

@@ -1,7 +1,8 @@
 // Silences as Alertmanager keeps them. The request that made one stands in its comment.
-import type { TemporaryThing } from "../../core/records/access.ts";
+
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { EffectKey } from "../../core/ports/effects.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
 
 export interface Silence {

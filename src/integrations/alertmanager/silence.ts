@@ -1,15 +1,24 @@
 // `silence`: nobody is notified of some alerts for a time.
 
-import { askerName } from "../../core/records/agent.ts";
 import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
-import { asTyped, durationText, durationWord, readDuration, said, withExample, wordOf } from "../../core/verbs/params.ts";
+import { askerName } from "../../core/records/agent.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import {
+  asTyped,
+  durationText,
+  durationWord,
+  readDuration,
+  said,
+  withExample,
+  wordOf,
+} from "../../core/verbs/params.ts";
 import { narrowed } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
+import type { Alert } from "./port.ts";
 import { aboutOf } from "./render.ts";
 import { matchersText } from "./silence-data.ts";
-import { type Alert, system } from "./system.ts";
+import { system } from "./system.ts";
 
 const lasts = { usage: "DURATION", summary: "how long, from when it is approved: 30m, 2h" };
 const shownMost = 5;

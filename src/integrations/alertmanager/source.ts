@@ -1,9 +1,10 @@
 // Alertmanager's own list of firing alerts, with the keys that its webhook gives them.
-import { firedAlert } from "../../core/records/alert.ts";
-import type { AlertSource } from "../../core/ports/signals.ts";
-import { isRefusal } from "../../core/refusal.ts";
+
 import { mapInSlices } from "../../core/async/turns.ts";
-import type { Alertmanager } from "./system.ts";
+import type { AlertSource } from "../../core/ports/signals.ts";
+import { firedAlert } from "../../core/records/alert.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Alertmanager } from "./port.ts";
 
 export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt">): AlertSource => ({
   startedAt: () => port.startedAt(),

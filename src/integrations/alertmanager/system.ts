@@ -1,41 +1,17 @@
 // Alertmanager as the bot knows it. Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
-import { type ClusterView, emptyView } from "../../core/config/cluster-scope.ts";
+import { emptyView } from "../../core/config/cluster-scope.ts";
+import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
+import type { Alert, Alertmanager } from "./port.ts";
 import { signals } from "./signals.ts";
 import { type Silence, silenceOf } from "./silence-data.ts";
 import { alertSource } from "./source.ts";
-
-export interface Alert {
-  /** A hash of its labels. */
-  readonly fingerprint: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-  readonly since: number;
-  readonly generatorUrl?: string;
-  /** Nobody is notified of the last two. */
-  readonly state: "active" | "silenced" | "inhibited";
-}
-
-export interface Alertmanager {
-  /** The cluster that the command is about. `alerts` and `silences` give those of all clusters. */
-  readonly view: ClusterView;
-  /** Those that are firing and that all matchers fit. */
-  alerts(matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal>;
-  /** Those in force and to come; what is over is kept for some days. */
-  silences(which?: { readonly withExpired: boolean }): Promise<readonly Silence[] | Refusal>;
-  /** When its process started, in ms. */
-  startedAt(): Promise<number | Refusal>;
-  /** A call that changes something. */
-  send(ask: JsonAsk, deadlineMs: number): Promise<Sent>;
-  readonly longestSilenceMs: number;
-}
 
 const settings = s.object("Its own settings.", [], {
   longestSilence: s.duration("How long a silence may last.", { default: "24h" }),

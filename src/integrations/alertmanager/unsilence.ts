@@ -1,7 +1,7 @@
 // `unsilence`: ends a silence before its time, whoever made it.
 
-import { durationWord, word } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { durationWord, word } from "../../core/verbs/params.ts";
 import { unnarrowed } from "./clusters.ts";
 import { endSilence } from "./effects.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";

@@ -1,9 +1,10 @@
 // The crons of workflows and clusters, and their next times.
+
+import { nextTime } from "../../core/cron/times.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
-import { flagOf } from "../../core/verbs/params.ts";
 import { refuse } from "../../core/refusal.ts";
 import { isZone, momentText } from "../../core/time/zone.ts";
-import { nextTime } from "../../core/cron/times.ts";
+import { flagOf } from "../../core/verbs/params.ts";
 
 export const schedulePath = ["workflow", "schedule"] as const;
 export const scalingPath = ["cluster", "maintenance", "scalingCrons"] as const;

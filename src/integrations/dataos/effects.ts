@@ -1,8 +1,8 @@
 // What approved requests change in DataOS. It has no conditional write, so each resource is read again right before it is written.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect, EffectsOf, Look, Sent } from "../../core/ports/effects.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { followed, runEnd, settled } from "./follow.ts";

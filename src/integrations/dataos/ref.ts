@@ -1,7 +1,8 @@
 // Which resource is meant: by -t, -w and -n, or by an identifier. Source: dataos.info, resources/manifest_attributes.
+
+import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { flag } from "../../core/verbs/params.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 
 export interface Ref {
   readonly type: string;

@@ -1,9 +1,9 @@
 // A resource as DataOS gives it: what was defined, apart from its state and with its secret values hidden.
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { oneLine } from "../../core/text/one-line.ts";
 import { maskShapes } from "../../core/secrets/secret-shapes.ts";
 import { redact, redactedMask } from "../../core/secrets/secrets.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 
 export const hidden = "(hidden)";
 

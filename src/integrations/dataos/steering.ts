@@ -1,7 +1,7 @@
 // Runs of a workflow: started again, paused, resumed and stopped.
 import { textAt } from "../../core/json/json.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect } from "../../core/ports/effects.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { followed, isUnderWay, runEnd, runOf, waiting } from "./follow.ts";

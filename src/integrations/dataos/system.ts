@@ -1,8 +1,8 @@
 // The resources of DataOS as the bot knows them: a server, and who a person is there.
 import { lastingClaim } from "../../core/config/lasting-claim.ts";
+import * as s from "../../core/config/settings.ts";
 import type { Person } from "../../core/person.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";

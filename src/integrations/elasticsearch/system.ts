@@ -1,13 +1,15 @@
 // Elasticsearch and OpenSearch as the bot knows them. Source: elastic.co/docs/api/doc/elasticsearch, “Run a search”; docs.opensearch.org.
+
+import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { candidates, type Fields, fields } from "../system/log-fields.ts";
 import { type Origin, originOf } from "../system/log-origin.ts";
-import { type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
+import { type Logs, searchIn } from "../system/log-search.ts";
+import type { LogSystem } from "../system/log-system.ts";
 import { baseField, exactPlace, queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {

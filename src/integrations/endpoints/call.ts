@@ -1,6 +1,7 @@
 // `call`: one HTTP request to an endpoint that the configuration names.
-import { flagOf, wordOf } from "../../core/verbs/params.ts";
+
 import { httpCall } from "../../core/ports/effects.ts";
+import { flagOf, wordOf } from "../../core/verbs/params.ts";
 import { example, readBody, readMethod, readPath, wrong } from "./read-call.ts";
 import { system } from "./system.ts";
 

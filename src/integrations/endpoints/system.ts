@@ -1,6 +1,7 @@
 // An HTTP endpoint of which the bot knows only the address.
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+
 import * as s from "../../core/config/settings.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";

@@ -1,8 +1,9 @@
 // `workflow deploy`: requests approval for a deployment that waits in GitHub.
-import { word } from "../../core/verbs/params.ts";
-import { effectChanges } from "../../core/records/plan.ts";
+
 import { deploymentName } from "../../core/ports/pipelines.ts";
+import { effectChanges } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { word } from "../../core/verbs/params.ts";
 import { isSameName } from "./client.ts";
 import { sinceLastDeployment } from "./commits.ts";
 import { onRun } from "./on-run.ts";

@@ -1,7 +1,7 @@
 // What approved requests do to a run: each is one call, and is never sent again.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect, EffectKey, EffectsOf, Look } from "../../core/ports/effects.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { dispatchEffect } from "./dispatch.ts";

@@ -1,9 +1,10 @@
 // What dispatch asks of GitHub without a command: CI results, waiting deployments, and their rejection.
-import type { CiCondition, CiResult, Commit } from "../../core/records/ci.ts";
+
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import type { Pipelines, WaitingDeployment } from "../../core/ports/pipelines.ts";
+import type { CiCondition, CiResult, Commit } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { chooseRepository, type GitHub, isSameName, type Repository, repositoryOf } from "./client.ts";
 import { commitAt, readRun, readRuns, runOf } from "./runs.ts";
 import { stillWaits, waitingIn } from "./waiting.ts";

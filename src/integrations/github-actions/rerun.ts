@@ -1,6 +1,7 @@
 // `workflow rerun`: one more attempt of a run that has ended.
-import { onOff } from "../../core/verbs/params.ts";
+
 import { refuse } from "../../core/refusal.ts";
+import { onOff } from "../../core/verbs/params.ts";
 import { onRun } from "./on-run.ts";
 import { findRun, startKey } from "./runs.ts";
 import { system } from "./system.ts";

@@ -1,7 +1,7 @@
 // `workflow run`: starts a workflow on the commit that approvers saw.
 import { textAt } from "../../core/json/json.ts";
-import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { inputPrefix } from "./dispatch.ts";
 import { followedForMs } from "./follow.ts";

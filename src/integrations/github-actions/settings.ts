@@ -1,8 +1,8 @@
 // The keys that a server of GitHub Actions has besides its address and token.
 
+import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { readDuration } from "../../core/verbs/params.ts";
-import * as s from "../../core/config/settings.ts";
 
 const matching = (pattern: string, example: string) => s.kind<string>({ type: "string", pattern, examples: [example] });
 

@@ -1,7 +1,7 @@
 // GitHub Actions as the bot knows it. Source: docs.github.com/rest/actions.
 
-import { pipelineSystem } from "../../core/records/ci.ts";
 import { at, listAt } from "../../core/json/json.ts";
+import { pipelineSystem } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineSystem } from "../system/define.ts";
 import { appCredential, signatureCheck } from "./app.ts";

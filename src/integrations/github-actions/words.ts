@@ -1,9 +1,10 @@
 // The parameters that the verbs share, and text from GitHub as people are shown it.
-import { oneLine } from "../../core/text/one-line.ts";
-import { flag, wordOf } from "../../core/verbs/params.ts";
+
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { visible } from "../../core/text/visible.ts";
+import { flag, wordOf } from "../../core/verbs/params.ts";
 
 /** Without backticks, so that a commit's subject can't pass for a command of ours. */
 export const line = (text: string): string =>

@@ -1,7 +1,7 @@
 // `workflows`: the newest runs of a repository.
 import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
-import { flagOf, onOff, optionalWordOf } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { flagOf, onOff, optionalWordOf } from "../../core/verbs/params.ts";
 import { chooseRepository } from "./client.ts";
 import { hasFailed, type Run, readRuns } from "./runs.ts";
 import { system } from "./system.ts";

@@ -1,6 +1,8 @@
 // GitLab's issues as a tracker. Source: docs.gitlab.com/api/issues.
+
+import type { TrackerSettings } from "../../core/config/tracker.ts";
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
+import type { Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";

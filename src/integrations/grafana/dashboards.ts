@@ -1,9 +1,9 @@
 // `dashboards`: links to the dashboards of a workload or a namespace, filled in, or to those with some words in their titles.
 
 import { type Message, message, type Piece } from "../../core/messages/message.ts";
-import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Dashboard } from "./links.ts";
 import { searchMost, system } from "./system.ts";

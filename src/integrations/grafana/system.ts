@@ -1,10 +1,10 @@
 // Grafana as the bot knows it. Source: grafana.com/docs, “Folder/Dashboard Search HTTP API”.
 import { type ClusterView, emptyView } from "../../core/config/cluster-scope.ts";
+import * as s from "../../core/config/settings.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { annotations } from "./annotations.ts";

@@ -1,7 +1,8 @@
 // Jaeger as the bot knows it, from version 2 on. Source: jaegertracing.io/docs/latest/architecture/apis, “api_v3”.
+
+import * as s from "../../core/config/settings.ts";
 import { at, isJsonObject, listAt } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { spansIn } from "../system/otlp-spans.ts";

@@ -1,6 +1,7 @@
 // Jira Cloud and Jira Data Center, in which follow-ups become issues.
 
-import type { Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
+import type { TrackerSettings } from "../../core/config/tracker.ts";
+import type { Tracker } from "../../core/ports/tracker.ts";
 import { defineSystem } from "../system/define.ts";
 import { trackerOf } from "../system/tracker.ts";
 import { jiraTracker } from "./tracker.ts";

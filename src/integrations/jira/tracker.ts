@@ -1,6 +1,8 @@
 // Jira's issues. Source: developer.atlassian.com, REST API 3 of Cloud and REST API 2 of Data Center.
+
+import type { TrackerSettings } from "../../core/config/tracker.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
-import type { Ticket, TicketDraft, Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
+import type { Ticket, TicketDraft, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { createdBy, mustRead, plainTitle } from "../system/tracker.ts";

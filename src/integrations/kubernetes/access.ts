@@ -1,11 +1,13 @@
 // May somebody do something in the cluster? Asked of the cluster itself.
-import { accessesOf, accessWords } from "../../core/kube/call-access.ts";
+
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
+import type { Access } from "../../core/kube/access.ts";
+import { accessesOf, accessWords } from "../../core/kube/call-access.ts";
 import type { Call } from "../../core/kube/kube.ts";
-import type { Access, Allowed } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
+import type { Allowed } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Api } from "./api.ts";
 import type { Impersonation, Who } from "./impersonate.ts";

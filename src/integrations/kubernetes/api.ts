@@ -1,9 +1,10 @@
 // Calls of the API that answer with JSON: one place turns statuses into refusals.
 import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Answer } from "./answer.ts";
 import { type Impersonation, impersonationHeaders, type Who } from "./impersonate.ts";
 import { refusalOf, unreachable } from "./refusals.ts";
-import type { Answer, Ask, ClusterHttp, NoAnswer, Stream } from "./request.ts";
+import type { Ask, ClusterHttp, NoAnswer, Stream } from "./request.ts";
 
 /** Deadlines and waits, in ms; tests hand in shorter ones. */
 export interface Timing {

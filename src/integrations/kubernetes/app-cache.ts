@@ -1,7 +1,8 @@
 // One row for each GitOps app, kept current by a watch that starts when somebody first asks.
-import { type AppRow, mostApps } from "../../core/kube/app.ts";
+
 import type { RandomBytes } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
+import { type AppRow, mostApps } from "../../core/kube/app.ts";
 import { collectionPath, type Kind } from "../../core/kube/kube.ts";
 import { appRow } from "../../kubernetes/gitops/app.ts";
 import { BackOff } from "./back-off.ts";

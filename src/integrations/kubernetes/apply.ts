@@ -2,16 +2,17 @@
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { jsonLimits } from "../../core/json/read-json.ts";
 import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
-import { jsonLimits } from "../../core/json/read-json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { annotationManager, applyManager, takenOver, withoutEarlier } from "../../kubernetes/field-managers.ts";
 import { mergePatchOf } from "../../kubernetes/merge-patch.ts";
 import { lastAppliedAnnotation, meaningOf } from "../../kubernetes/normalise.ts";
+import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { fieldConflicts, refusalOf, statusSentence, unreachable } from "./refusals.ts";
-import { type Answer, parsed, turnedAwayMs } from "./request.ts";
+import { parsed, turnedAwayMs } from "./request.ts";
 
 export function isApplied(call: Call): boolean {
   return call.contentType === "application/apply-patch+yaml" && call.query.fieldManager === applyManager;

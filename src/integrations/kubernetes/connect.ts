@@ -5,9 +5,9 @@ import { dirname, resolve } from "node:path";
 import { type Cluster, KubeConfig, loadYaml } from "@kubernetes/client-node";
 import { Agent, type Dispatcher, ProxyAgent } from "undici";
 import type { ClusterConfig } from "../../core/config/config.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { textOrThrow } from "../../core/text/written.ts";
-import { readLimited } from "../../core/files/read-limited.ts";
 
 export interface Endpoint {
   readonly server: string;

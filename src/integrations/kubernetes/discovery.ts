@@ -1,10 +1,11 @@
 // Which kinds a cluster serves, and which of them a word means.
-import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
+
 import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, type Kind } from "../../core/kube/kube.ts";
-import { nearest } from "../../core/text/nearest.ts";
+import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import type { Api } from "./api.ts";
 import { kindsMeant, withNamesakes } from "./kinds-meant.ts";
 

@@ -2,8 +2,8 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import { type Call, isEviction } from "../../core/kube/kube.ts";
 import { visible } from "../../core/text/visible.ts";
+import type { Answer } from "./answer.ts";
 import { statusSentence } from "./refusals.ts";
-import type { Answer } from "./request.ts";
 
 /** As often as kubectl tries. */
 const againMs = 5_000;

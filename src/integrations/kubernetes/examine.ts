@@ -1,8 +1,8 @@
 // One cluster as `doctor` looks at it: whether it answers, as which version, at what time, and what the bot may do there.
 import type { ClusterConfig } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
+import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Access } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { canI } from "./access.ts";
 import { Api, usualTiming } from "./api.ts";

@@ -1,8 +1,9 @@
 // When the watched certificates end, so that `status` can warn without a call.
 import type { ClusterName } from "../../core/ids.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
+import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";
-import type { Access, Expiry, Overview, OverviewScope } from "../../core/ports/clusters.ts";
+import type { Expiry, Overview, OverviewScope } from "../../core/ports/clusters.ts";
 import { statusTime, warnFrom } from "../../kubernetes/cert-manager.ts";
 import { certificateIn } from "./certificate.ts";
 import type { Sink } from "./reflector.ts";

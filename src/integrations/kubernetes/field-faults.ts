@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { FieldFault } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
-import type { Answer } from "./request.ts";
+import type { Answer } from "./answer.ts";
 
 const mostFaults = 10;
 const maxSentence = 200;

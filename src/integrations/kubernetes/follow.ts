@@ -2,9 +2,9 @@
 
 import { at, isJsonObject, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { collectionPath, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
-import type { FollowedGoal } from "../../core/records/plan.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { FollowedGoal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { completionOf } from "../../kubernetes/completion.ts";
 import { judges } from "../../kubernetes/judges/index.ts";

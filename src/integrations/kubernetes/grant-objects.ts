@@ -1,10 +1,12 @@
 // The objects of grants, for the reaper: listed by their label, removed by their uid; no rights to read a Secret are needed.
-import { expiresAfterAnnotation, grantLabel } from "../../core/records/access.ts";
+
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { expiresAfterAnnotation, grantLabel } from "../../core/records/access.ts";
+import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
-import { type Answer, ClusterHttp, type NoAnswer } from "./request.ts";
+import { ClusterHttp, type NoAnswer } from "./request.ts";
 
 const resources = [
   ["rolebindings", "/apis/rbac.authorization.k8s.io/v1"],

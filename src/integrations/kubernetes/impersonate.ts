@@ -1,12 +1,13 @@
 // Under whose name a call is made: the bot's own account, or a person through impersonation headers.
 import { accountCannot, isReservedName } from "../../core/account.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
-import { fitsAny } from "../../core/text/glob.ts";
+import type { ClusterNames } from "../../core/kube/access.ts";
 import { claimOf } from "../../core/kube/link-claim.ts";
-import type { Link, Person } from "../../core/person.ts";
-import type { Caller, ClusterNames } from "../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { approvedGroup } from "../../core/kube/role.ts";
+import type { Link, Person } from "../../core/person.ts";
+import type { Caller } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { fitsAny } from "../../core/text/glob.ts";
 
 /** What a person is called in a cluster. */
 export interface Impersonation {

@@ -1,6 +1,7 @@
 // Which kinds a word means. Several groups may each have a kind of that name: Istio's Gateway and the Gateway API's, say.
-import { isBuiltInGroup, isFigures } from "../../core/policy/built-in-groups.ts";
+
 import type { Kind } from "../../core/kube/kube.ts";
+import { isBuiltInGroup, isFigures } from "../../core/policy/built-in-groups.ts";
 
 /**
  * One kind of each group that has it, in the version that the server prefers. Kubernetes' own groups come first, and of them only

@@ -1,9 +1,9 @@
 // A container's log, always with an end: so many lines, so many bytes.
 
 import { isJsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { Api } from "./api.ts";
 import { refusalOf, unreachable } from "./refusals.ts";
 import { collect, parsed, type Stream } from "./request.ts";

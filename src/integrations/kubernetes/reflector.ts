@@ -1,9 +1,9 @@
 // Keeps a cache like the server's collection: a paged list, then a watch, for ever, whatever goes wrong.
 
 import { isJsonObject, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { jsonLimits } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { jsonLimits } from "../../core/json/read-json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { BackOff } from "./back-off.ts";

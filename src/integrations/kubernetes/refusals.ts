@@ -2,8 +2,9 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
+import type { Answer } from "./answer.ts";
 import { fieldFaults } from "./field-faults.ts";
-import type { Answer, NoAnswer } from "./request.ts";
+import type { NoAnswer } from "./request.ts";
 
 const maxSentence = 600;
 

@@ -3,9 +3,10 @@
 import { StringDecoder } from "node:string_decoder";
 import type { Dispatcher } from "undici";
 import type { Json } from "../../core/json/json.ts";
-import type { Clock } from "../../core/ports/clock.ts";
 import { type JsonLimits, jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
 import { retryAfterMs } from "./retry-after.ts";
@@ -24,16 +25,6 @@ export interface Ask {
   readonly signal?: AbortSignal;
   /** Default: `jsonLimits.cluster`, and any depth for tables and metadata. */
   readonly limits?: JsonLimits;
-}
-
-export interface Answer {
-  readonly kind: "answer";
-  readonly status: number;
-  /** "" when absent; the name in lower case. */
-  header(name: string): string;
-  readonly text: string;
-  /** undefined when the answer is not JSON. */
-  readonly body: Json | undefined;
 }
 
 export interface Stream {

@@ -1,6 +1,6 @@
 // When a server that turned a call away wants to be asked again.
 import { numberAt } from "../../core/json/json.ts";
-import type { Answer } from "./request.ts";
+import type { Answer } from "./answer.ts";
 
 /** How long the server asks to wait, in ms; null when it does not say. At most five minutes. */
 export function retryAfterMs(answer: Pick<Answer, "header"> & { readonly body?: Answer["body"] }): number | null {

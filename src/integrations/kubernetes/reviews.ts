@@ -1,7 +1,8 @@
 // What people may see, as the cluster's reviews said it in the last half minute.
 import { digestOf } from "../../core/json/digest.ts";
+import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Access, Allowed } from "../../core/ports/clusters.ts";
+import type { Allowed } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Impersonation } from "./impersonate.ts";
 

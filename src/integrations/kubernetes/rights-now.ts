@@ -1,8 +1,8 @@
 // Whether a person may read something right now: what reviews said counts only while the person's rules are still the same.
 import { digestOf } from "../../core/json/digest.ts";
 import { at, listAt } from "../../core/json/json.ts";
+import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Access } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { Impersonation } from "./impersonate.ts";

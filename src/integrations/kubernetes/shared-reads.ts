@@ -1,7 +1,9 @@
 // What somebody has just read, for others who may read it too: of many who ask the same at once, one asks the cluster.
+
+import type { Access } from "../../core/kube/access.ts";
 import { accessOfRead } from "../../core/kube/call-access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Access, LogQuery, LogText } from "../../core/ports/clusters.ts";
+import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Http } from "./api.ts";
 import type { RightsNow } from "./rights-now.ts";

@@ -1,5 +1,7 @@
 // How much of the shared caches a person may see: what the cluster lets them list, resource by resource and namespace by namespace.
-import type { Access, OverviewScope } from "../../core/ports/clusters.ts";
+
+import type { Access } from "../../core/kube/access.ts";
+import type { OverviewScope } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { SubjectReviews } from "./reviews.ts";
 

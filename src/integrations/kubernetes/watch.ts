@@ -1,12 +1,13 @@
 // One watch connection: events line by line until it ends, and how it ended.
 
 import { isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
-import type { Clock } from "../../core/ports/clock.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { isExpired } from "./refusals.ts";
-import { type Answer, collect, maxAnswerBytes, parsed, type Stream } from "./request.ts";
+import { collect, maxAnswerBytes, parsed, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
 export interface WatchEvent {

@@ -4,12 +4,13 @@ import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { type Call, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { isApplied, isOwnConflict, previewTakenOver, takeOver } from "./apply.ts";
 import { evictionLater } from "./eviction.ts";
 import { guardedBody, objectPath } from "./guard.ts";
 import { fieldConflicts, isRejection, refusalOf, statusSentence, unreachable } from "./refusals.ts";
-import { type Answer, type Ask, turnedAwayMs } from "./request.ts";
+import { type Ask, turnedAwayMs } from "./request.ts";
 
 /** What leaves the adapter, with Secret values replaced. */
 export type Shown = (object: KubeObject) => KubeObject;

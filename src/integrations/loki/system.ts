@@ -1,15 +1,16 @@
 // Loki as the bot knows it. Source: grafana.com/docs/loki/latest/reference/loki-http-api.
 
+import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { minuteMs } from "../system/log-checks.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
 import { type Origin, originFields, originOf } from "../system/log-origin.ts";
-import { type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
+import { type Logs, searchIn } from "../system/log-search.ts";
+import type { LogSystem } from "../system/log-system.ts";
 import { queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {

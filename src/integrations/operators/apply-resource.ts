@@ -1,7 +1,7 @@
 // `resource apply`: a resource's manifest is checked against its operator's schema, sent, and followed to its end.
 import type { JsonObject } from "../../core/json/json.ts";
-import { document } from "../../core/verbs/params.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { document } from "../../core/verbs/params.ts";
 import { closed, type Form, fixHint, nameSchema, readManifest } from "./manifest/read.ts";
 import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
 import { readRegistry } from "./registry.ts";

@@ -1,7 +1,8 @@
 // A call to NATS whose failure is a refusal that names who could not be asked.
-import { oneLine } from "../../core/text/one-line.ts";
+
 import { BrokerFailure } from "../../core/ports/broker.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 
 export function asking<T>(whom: string, call: Promise<T>): Promise<T | Refusal> {
   return call.catch((error: unknown) => {

@@ -1,7 +1,7 @@
 // `operator apply` and `operator delete`: an operator enters the registry, changes there, or leaves it.
 import type { JsonObject } from "../../core/json/json.ts";
-import { document, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { document, wordOf } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { readOperator } from "./manifest/operator.ts";
 import { linesOf, markOf } from "./operator-effect.ts";

@@ -1,8 +1,9 @@
 // `resource create` and `resource edit`: a spec from KEY=VALUE words or from a form that the schema gives, without any YAML.
-import type { OwnForm } from "../../core/verbs/action.ts";
+
 import { at, type JsonObject } from "../../core/json/json.ts";
-import { type ArgsOf, flagOf, onOff, optionalRest, optionalWordOf, wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { OwnForm } from "../../core/verbs/action.ts";
+import { type ArgsOf, flagOf, onOff, optionalRest, optionalWordOf, wordOf } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { credentialIn } from "./manifest/faults.ts";
 import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";

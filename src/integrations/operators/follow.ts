@@ -1,8 +1,9 @@
 // Follows a command to its end. A stored command is not a done one, and what can't be seen is not confirmed.
-import { oneLine } from "../../core/text/one-line.ts";
+
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { type Command, commandLifeMs, isUnderWay, type Run, type State } from "../../operator-kit/protocol.ts";
 import { type changeRegistry, idOf } from "./registry.ts";
 import { commandOn } from "./words.ts";

@@ -1,9 +1,9 @@
 // `operator get`: the registered operators and whether they answer; of one, its types and their fields.
 import { textAt } from "../../core/json/json.ts";
 import { type Message, message, type Part } from "../../core/messages/message.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
-import { isRefusal } from "../../core/refusal.ts";
 import type { Server } from "./queries.ts";
 import { dependentsOf, operatorNamed, type Registered, readRegistry, schemaOf } from "./registry.ts";
 import { type Listed, listOf } from "./resources.ts";

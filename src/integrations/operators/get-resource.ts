@@ -1,10 +1,10 @@
 // `resource get`: the resources of a workspace in the columns of dataos-ctl, or one with its spec and its run.
 import { type Button, type Message, message, type Part } from "../../core/messages/message.ts";
-import { oneLine } from "../../core/text/one-line.ts";
-import { optionalWordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
 import { isRunning } from "./plan-resource.ts";
 import { idOf, type Registry, readRegistry } from "./registry.ts";
 import { type Found, findResource, type Listed, listOf, notThere } from "./resources.ts";

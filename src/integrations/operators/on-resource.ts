@@ -1,6 +1,7 @@
 // `resource rerun`, `resource stop` and `resource delete`: commands about a resource that is there.
-import { onOff } from "../../core/verbs/params.ts";
+
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { onOff } from "../../core/verbs/params.ts";
 import type { Place } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { asVerb, isRunning, onResource, specRefusal, stillRuns } from "./plan-resource.ts";

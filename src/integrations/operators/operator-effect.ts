@@ -1,8 +1,8 @@
 // What approved requests do to the registry: an operator is registered, changed or deleted, by compare-and-set.
 import { digestOf } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import type { Effect, Sent } from "../../core/ports/effects.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { asking, natsOf } from "./asking.ts";

@@ -1,8 +1,8 @@
 // Which operators are registered, and whose each resource is: one entry of a bucket, so that one compare-and-set guards both.
 import { digestOf } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject } from "../../core/json/json.ts";
-import { nearest } from "../../core/text/nearest.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import { messageIn, type Place, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { asking, natsOf, unreachable } from "./asking.ts";

@@ -1,8 +1,8 @@
 // What approved requests do to a resource: one command to its operator, with the effect's key as the message's id.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { EffectChange } from "../../core/records/plan.ts";
 import { BrokerFailure } from "../../core/ports/broker.ts";
 import type { Effect, EffectKey, Sent } from "../../core/ports/effects.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Command, commandLifeMs, type Declared, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";

@@ -1,7 +1,8 @@
 // Finds resources: all of a workspace, or one by its name.
-import { nearest } from "../../core/text/nearest.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+
 import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { askRows, askState, type Server } from "./queries.ts";

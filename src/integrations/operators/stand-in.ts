@@ -1,7 +1,8 @@
 // For the demo: the kit's sample operator on a broker in memory, registered, with three resources.
-import { systemClock } from "../../core/time/system-clock.ts";
+
 import { digestOf } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
 import { natsApiOf } from "../../operator-kit/manifest.ts";
 import type { Operator } from "../../operator-kit/operator.ts";
 import { type Command, commandLifeMs, protocol } from "../../operator-kit/protocol.ts";

@@ -1,8 +1,9 @@
 // The words that the verbs of operators share.
-import type { Typed } from "../../core/verbs/action.ts";
-import { flagOf, wordOf } from "../../core/verbs/params.ts";
+
 import type { FormField } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Typed } from "../../core/verbs/context.ts";
+import { flagOf, wordOf } from "../../core/verbs/params.ts";
 import { isName, type Place } from "../../operator-kit/protocol.ts";
 
 export const defaultWorkspace = "public";

@@ -1,9 +1,9 @@
 // Records as OpenTelemetry logs: OTLP over HTTP with JSON.
 // Source: opentelemetry.io/docs/specs/otlp/#otlphttp, opentelemetry-proto logs.proto
 
-import type { AuditRecord } from "../../core/records/audit.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
 import { call } from "../https/get.ts";
 
 export interface OtlpLogsSettings {

@@ -1,8 +1,8 @@
 // Draws plots in a thread of its own, which is there only while there is something to draw.
 import { Worker } from "node:worker_threads";
+import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Asked, Drawn } from "./worker.ts";
 
 export interface Pictures {

@@ -4,8 +4,8 @@ import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { portForQuery } from "./in-view.ts";
 import { placeOf } from "./place.ts";
+import type { Answered, Prometheus } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
-import type { Answered, Prometheus } from "./system.ts";
 
 /** Holds two samples at Prometheus's default scrape interval of a minute. */
 const recentSeconds = 150;

@@ -2,8 +2,8 @@
 import { type ClusterMatcher, type ClusterView, valuesPattern } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { addMatcher, matchersOn } from "./add-matcher.ts";
+import type { Prometheus } from "./port.ts";
 import type { Rule } from "./state.ts";
-import type { Prometheus } from "./system.ts";
 import { quoted } from "./text.ts";
 
 export function inView(port: Prometheus, view: ClusterView): Prometheus {

@@ -1,15 +1,14 @@
 // `metrics`: what a PromQL query gives, or a named one about a workload, in the few lines that a phone shows.
-import { type ClusterView, formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
-import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
-import type { Picture } from "../../core/messages/picture.ts";
+import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";
-import { isNamed, type Named, namedQuery, needsPlace } from "./named.ts";
+import { isNamed, namedQuery, needsPlace } from "./named.ts";
 import { type Place, placeOf } from "./place.ts";
-import { seriesMessage } from "./render.ts";
-import type { Series } from "./series.ts";
-import { type Answered, type Prometheus, type Range, system } from "./system.ts";
+import type { Prometheus, Range } from "./port.ts";
+import { type Seen, seriesMessage } from "./render.ts";
+import { system } from "./system.ts";
 import { thresholdOf } from "./threshold.ts";
 import { overOrStep, type Typed, whyTooMany } from "./too-many.ts";
 
@@ -87,17 +86,6 @@ export const metrics = system.read({
     });
   },
 });
-
-export interface Seen extends Answered {
-  /** null: as of now. */
-  readonly range: (Range & { readonly zone: string }) | null;
-  /** null: the query was typed. */
-  readonly named: Named | null;
-  readonly place: Place | null;
-  readonly view: ClusterView;
-  readonly limits: readonly Series[];
-  readonly thresholds: Picture["bounds"];
-}
 
 async function aboutPlace(
   prometheus: Prometheus,

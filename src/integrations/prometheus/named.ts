@@ -1,13 +1,13 @@
 // The queries that have a name: what people ask of a workload or a namespace without writing PromQL.
 
-import { orCommands } from "../../core/verbs/command-text.ts";
-import { nearest } from "../../core/text/nearest.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import type { Unit } from "../../core/text/value-text.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
 import { filled, needsWorkload } from "./own-queries.ts";
 import { type Place, placeText, selector } from "./place.ts";
+import type { Prometheus, Range } from "./port.ts";
 import { type RequestQueries, requestQueries, requestSelectors } from "./requests.ts";
-import type { Prometheus, Range } from "./system.ts";
 import { throttledQuery } from "./throttling.ts";
 import { unitOfQuery } from "./unit.ts";
 

@@ -1,6 +1,7 @@
 // Queries that admins name in the configuration, with the place that somebody asks about put into them as text.
-import { isJsonObject } from "../../core/json/json.ts";
+
 import * as s from "../../core/config/settings.ts";
+import { isJsonObject } from "../../core/json/json.ts";
 import type { Place } from "./place.ts";
 import { escaped, quoted } from "./text.ts";
 

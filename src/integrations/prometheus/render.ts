@@ -1,12 +1,16 @@
 // Series as a short table: what they share stands above it once, the highest come first.
+
+import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import { course } from "../../core/messages/course.ts";
 import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import type { Picture } from "../../core/messages/picture.ts";
 import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
+import { durationText } from "../../core/verbs/params.ts";
 import { labelText, toldApart } from "./apart.ts";
-import type { Seen } from "./metrics.ts";
-import { placeText } from "./place.ts";
+import type { Named } from "./named.ts";
+import { type Place, placeText } from "./place.ts";
 import { plotOf } from "./plot.ts";
+import type { Answered, Range } from "./port.ts";
 import type { Series } from "./series.ts";
 import { unitOfQuery } from "./unit.ts";
 
@@ -120,4 +124,15 @@ function overTime(one: Series, unit: Unit): readonly string[] {
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];
   return [valueText(low, unitIn(one, unit)), valueText(high, unitIn(one, unit)), course(values, { low, high })];
+}
+
+export interface Seen extends Answered {
+  /** null: as of now. */
+  readonly range: (Range & { readonly zone: string }) | null;
+  /** null: the query was typed. */
+  readonly named: Named | null;
+  readonly place: Place | null;
+  readonly view: ClusterView;
+  readonly limits: readonly Series[];
+  readonly thresholds: Picture["bounds"];
 }

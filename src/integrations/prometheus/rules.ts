@@ -1,8 +1,8 @@
 // `rules`: alerting and recording rules, those that fail first, then those whose alerts fire.
 import { formatServer } from "../../core/config/cluster-scope.ts";
 import { bold, code, type Icon, type Message, message, type Piece } from "../../core/messages/message.ts";
-import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Rule } from "./state.ts";
 import { system } from "./system.ts";

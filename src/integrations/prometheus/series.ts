@@ -1,7 +1,7 @@
 // Prometheus's results as series. Source: prometheus.io/docs/prometheus/latest/querying/api, “Expression query result formats”.
 
-import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { mapInSlices } from "../../core/async/turns.ts";
+import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 
 /** Numbers come as text, since JSON has no NaN and no infinity. */
 export type Sample = readonly [atMs: number, value: number];

@@ -6,10 +6,10 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type Unit, valueText } from "../../core/text/value-text.ts";
 import { type Place, placeText } from "./place.ts";
 import { pictureOf } from "./plot.ts";
+import type { Prometheus } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 import { type Limits, type Rise, riseOf } from "./rise.ts";
 import type { Series } from "./series.ts";
-import type { Prometheus } from "./system.ts";
 import { thresholdOf } from "./threshold.ts";
 import { throttling } from "./throttling.ts";
 

@@ -1,53 +1,18 @@
 // Prometheus as the bot knows it. Source: prometheus.io/docs/prometheus/latest/querying/api.
-import { type ClusterView, emptyView } from "../../core/config/cluster-scope.ts";
+import { emptyView } from "../../core/config/cluster-scope.ts";
+import * as s from "../../core/config/settings.ts";
 import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Asking, ask } from "./ask.ts";
 import { gauge } from "./gauge.ts";
 import { inView } from "./in-view.ts";
 import { ownQueries } from "./own-queries.ts";
-import { type Series, seriesOf } from "./series.ts";
+import type { Answered, Prometheus, Range } from "./port.ts";
+import { seriesOf } from "./series.ts";
 import { signals } from "./signals.ts";
-import { type Rule, rulesIn, type ScrapeTarget, targetsIn } from "./state.ts";
-
-export interface Answered {
-  readonly series: readonly Series[];
-  /** Prometheus's own, such as a remote storage that did not answer. */
-  readonly warnings: readonly string[];
-}
-
-export interface Range {
-  readonly fromMs: number;
-  readonly untilMs: number;
-  readonly stepMs: number;
-}
-
-export interface Prometheus {
-  readonly title: string;
-  /** The clusters that its answers are of. */
-  readonly view: ClusterView;
-  /** The same server without the cluster matcher, where this port adds one. */
-  readonly whole?: Prometheus;
-  /** Name → PromQL, of the configuration. */
-  readonly queries: Readonly<Record<string, string>>;
-  /** As of one moment: each series has one sample. `signal`: what the call shares its time with. */
-  at(query: string, ms: number, signal?: AbortSignal): Promise<Answered | Refusal>;
-  /** Each series has a sample for each step in which it had a value. */
-  over(query: string, range: Range, signal?: AbortSignal): Promise<Answered | Refusal>;
-  /** Of the metrics that one of the selectors fits. */
-  names(
-    selectors: readonly string[],
-    range: Omit<Range, "stepMs">,
-    signal?: AbortSignal,
-  ): Promise<readonly string[] | Refusal>;
-  /** Those of the targets that it scrapes now. */
-  labelValues(label: string): Promise<readonly string[] | Refusal>;
-  targets(): Promise<readonly ScrapeTarget[] | Refusal>;
-  rules(signal?: AbortSignal): Promise<readonly Rule[] | Refusal>;
-}
+import { rulesIn, targetsIn } from "./state.ts";
 
 const settings = s.object("Its own settings.", [], {
   queries: ownQueries,

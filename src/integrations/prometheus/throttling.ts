@@ -3,8 +3,8 @@ import type { Signal, SignalPlace } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { valueText } from "../../core/text/value-text.ts";
 import { type Place, selector } from "./place.ts";
+import type { Prometheus } from "./port.ts";
 import { type Limits, riseOf } from "./rise.ts";
-import type { Prometheus } from "./system.ts";
 
 /** By container: the share of the scheduler's periods in which it used up its limit. */
 export function throttledQuery(place: Place): string {

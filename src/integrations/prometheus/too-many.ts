@@ -1,12 +1,12 @@
 // A query that gives too many values is refused with the step that would fit.
 
-import { orCommands } from "../../core/verbs/command-text.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { durationWord, type Target } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { durationWord, type Target } from "../../core/verbs/params.ts";
 import type { Chosen } from "../system/choose.ts";
 import { isTooMuch } from "./ask.ts";
-import type { Answered, Prometheus, Range } from "./system.ts";
+import type { Answered, Prometheus, Range } from "./port.ts";
 
 /** Of each series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
 const pointsMost = 11_000;

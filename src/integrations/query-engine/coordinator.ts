@@ -1,9 +1,9 @@
 // The calls to a coordinator. None of them is SQL, which would wait in the very queue that it asks about.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
-import { oneLine } from "../../core/text/one-line.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import type { Load, QueryEngine } from "../../core/ports/query-engine.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import type { JsonApi } from "../https/json.ts";
 import { type Dialect, dialects, runningStates } from "./dialects.ts";
 import { type Query, queryOf } from "./query.ts";

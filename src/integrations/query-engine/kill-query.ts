@@ -1,7 +1,7 @@
 // `kill query`: ends a query that is running or queued, whoever started it.
 import { askerName } from "../../core/records/agent.ts";
-import { wordOf } from "../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { wordOf } from "../../core/verbs/params.ts";
 import type { Fate } from "./coordinator.ts";
 import { killEffect } from "./effects.ts";
 import { isQueryId } from "./query.ts";

@@ -1,6 +1,7 @@
 // `queries`: what runs longest and what waits longest, without the values in their text.
-import { flag, flagOf, readDuration, withExample } from "../../core/verbs/params.ts";
+
 import { isRefusal } from "../../core/refusal.ts";
+import { flag, flagOf, readDuration, withExample } from "../../core/verbs/params.ts";
 import { queriesMessage } from "./render.ts";
 import { system } from "./system.ts";
 

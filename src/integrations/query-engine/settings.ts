@@ -1,7 +1,8 @@
 // What the configuration says of a coordinator beside its address.
+
+import * as s from "../../core/config/settings.ts";
 import { at, type Json } from "../../core/json/json.ts";
 import type { Workers } from "../../core/ports/query-engine.ts";
-import * as s from "../../core/config/settings.ts";
 
 const label = "[a-z0-9][a-z0-9.-]{0,252}";
 const workload = s.kind({ type: "string", pattern: `^${label}/(statefulset|deployment)/${label}$` }, workersOf);

@@ -1,6 +1,7 @@
 // A query's text as people may see it: its shape, without its values and comments.
-import { oneLine } from "../../core/text/one-line.ts";
+
 import { redact } from "../../core/secrets/secrets.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 
 /** Engines take a megabyte. What is cut off inside a quote counts as a quote that never ends. */
 const mostRead = 4_000;

@@ -1,9 +1,10 @@
 // Who is who, from Slack's directory: never older than a minute for people, than the configured age for groups.
-import { groupsBelow } from "../../core/policy/groups.ts";
+
 import type { GroupName } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { humanOf, type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";

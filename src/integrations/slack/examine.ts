@@ -2,8 +2,8 @@
 
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, textAt } from "../../core/json/json.ts";
-import type { Clock } from "../../core/ports/clock.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
 import { apiBase } from "./clients.ts";
 import type { Method } from "./scopes.ts";
 

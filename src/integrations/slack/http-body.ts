@@ -1,8 +1,8 @@
 // Reads the body of a request in HTTP mode before Bolt does, so that Bolt parses nothing beyond the limits.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { parse } from "node:querystring";
-import { checkJsonLimits } from "../../core/json/read-json.ts";
 import { bodyBudget } from "../../core/http/request-body.ts";
+import { checkJsonLimits } from "../../core/json/read-json.ts";
 
 /** Bolt's own default. */
 const maxBodyBytes = 4 * 2 ** 20;

@@ -1,9 +1,10 @@
 // Commands that our sentences name, as they can be typed where they are read: Slack takes no slash command in a thread.
-import { commandsAs } from "../../core/verbs/command-text.ts";
+
 import { mapMessage } from "../../core/messages/map-message.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { Form, Origin, Reply, Surface } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { commandsAs } from "../../core/verbs/command-text.ts";
 
 /** `command` with its slash. */
 export function startOfCommands(command: string, threadTs: string | null): string {

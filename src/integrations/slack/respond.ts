@@ -1,8 +1,8 @@
 // Answers by response_url: five times within thirty minutes, so only for answers that come soon.
 
 import { at, textAt } from "../../core/json/json.ts";
-import type { Log } from "../../core/ports/log.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import type { Log } from "../../core/ports/log.ts";
 import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;

@@ -2,9 +2,9 @@
 
 import { type App, SocketModeReceiver } from "@slack/bolt";
 import { mapAt } from "../../core/json/json.ts";
+import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";

@@ -1,13 +1,14 @@
 // A verb that asks for a change in an outside system, as the action that dispatch knows.
 
-import type { OwnForm } from "../../core/verbs/action.ts";
-import { type AnyAction, type Asking, defineChange } from "../../core/verbs/action.ts";
-import type { ArgsOf, Params } from "../../core/verbs/params.ts";
-import type { Draft, EffectChange, Invocation, Undo } from "../../core/records/plan.ts";
+import type { Prices } from "../../core/config/prices.ts";
 import type { Manifests } from "../../core/ports/manifests.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
-import type { Prices } from "../../core/config/prices.ts";
+import type { Draft, EffectChange, Invocation, Undo } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { OwnForm } from "../../core/verbs/action.ts";
+import { type AnyAction, defineChange } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ChangeTraits } from "../../core/verbs/verb-traits.ts";
 import { type Chosen, chooseInstance, instanceParams, type NamedSystem, portFor } from "./choose.ts";
 

@@ -1,11 +1,11 @@
 // Which of a system's servers a command means: the named one, else the one of the cluster, else the only one.
 
-import type { SystemPlace } from "../../core/verbs/action.ts";
 import { type ClusterView, viewOf } from "../../core/config/cluster-scope.ts";
-import { nearest } from "../../core/text/nearest.ts";
-import { clusterIn, flag, type Param, type Target } from "../../core/verbs/params.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import type { SystemPlace } from "../../core/verbs/context.ts";
+import { clusterIn, flag, type Param, type Target } from "../../core/verbs/params.ts";
 
 export interface Chosen {
   /** Typed, or filled in from the channel by dispatch. */

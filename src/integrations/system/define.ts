@@ -1,10 +1,8 @@
 // What an outside system is to the bot: one value, from which configuration, checks, health and verbs follow.
 
-import type { AnyAction } from "../../core/verbs/action.ts";
-import type { Check } from "../../core/verbs/check.ts";
 import type { ClusterScope, ClusterView } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
-import type { Params } from "../../core/verbs/params.ts";
+import type { Setting } from "../../core/config/settings.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
 import type { EffectsOf } from "../../core/ports/effects.ts";
@@ -18,7 +16,9 @@ import type { Signals } from "../../core/ports/signals.ts";
 import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { Setting } from "../../core/config/settings.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { Check } from "../../core/verbs/check.ts";
+import type { Params } from "../../core/verbs/params.ts";
 import type { JsonApi } from "../https/json.ts";
 import { changeOf, type SystemChange } from "./change.ts";
 import type { Logs } from "./log-search.ts";

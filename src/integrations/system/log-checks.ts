@@ -4,7 +4,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
 import type { Fields } from "./log-fields.ts";
 import { isSoughtOrigin, leftOutWarning, soughtLines } from "./log-origin.ts";
-import type { LogSystem } from "./log-search.ts";
+import type { LogSystem } from "./log-system.ts";
 
 interface Search {
   readonly sought: Sought;

@@ -1,6 +1,7 @@
 // In which fields a log system keeps what: the collectors' names for them, or those that the configuration gives.
-import { type Refusal, refuse } from "../../core/refusal.ts";
+
 import * as s from "../../core/config/settings.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
 
 const name = s.kind<string>({ type: "string", pattern: "^[A-Za-z_@][A-Za-z0-9_.@/-]{0,127}$" });
 

@@ -1,7 +1,8 @@
 // Rows of validation results stay out of what a log system finds. It finds single lines, so a bare row does not say what it is part of.
+
+import { isOfDocument, isOfResult, leftOut } from "../../core/messages/without-rows.ts";
 import type { LogLine, LogSearch, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { isOfDocument, isOfResult, leftOut } from "../../core/messages/without-rows.ts";
 
 /** Each result has one of them: that of a validation, and that of a checkpoint. */
 const marks = ["expectation_config", "expectation_type"];

@@ -1,30 +1,10 @@
 // What all log systems share: the fields are asked for once, and all that comes back is checked against the namespace and cluster.
-import type { Kept, LogLevel, LogLine, LogPattern, LogSearch, Sought } from "../../core/ports/log-search.ts";
+import type { LogLevel, LogSearch, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkedCounts, checkedLines, checkedPatterns } from "./log-checks.ts";
 import { type Fields, fieldsAmong, type NamedFields } from "./log-fields.ts";
-import type { Origin } from "./log-origin.ts";
 import { searchWithoutRows } from "./log-rows.ts";
-
-/** Lines counted together. */
-export interface CountedGroup {
-  /** Of the group, or else of some of its lines. */
-  readonly origins: readonly Origin[];
-  readonly counts: readonly (readonly [atMs: number, count: number])[];
-}
-
-type Answer<Of> = Kept<readonly Of[]> | Refusal;
-
-/** One log system: it writes the query, in which only `sought.text` is a person's. */
-export interface LogSystem {
-  /** For people. */
-  readonly title: string;
-  /** Of lines that are not old. */
-  fieldNames(named: NamedFields): Promise<readonly string[] | Refusal>;
-  lines(sought: Sought, fields: Fields, most: number): Promise<Answer<LogLine & Origin>>;
-  perMinute(sought: Sought, fields: Fields): Promise<Answer<CountedGroup>>;
-  patterns(sought: Sought, fields: Fields, most: number): Promise<Answer<LogPattern & Origin> | null>;
-}
+import type { LogSystem } from "./log-system.ts";
 
 /** Only `searchIn` can make one, so no system goes without its checks. */
 const checked: unique symbol = Symbol("checked");

@@ -2,6 +2,7 @@
 
 import { emptyScope, viewOf } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { BrokerAddress, OpenBroker } from "../../core/ports/broker.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
@@ -15,7 +16,6 @@ import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { readLimited } from "../../core/files/read-limited.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
 import { portsByCluster } from "./by-cluster.ts";

@@ -1,6 +1,7 @@
 // An outside system that is reached over NATS instead of HTTPS. All else about it is as for the others.
-import type { Params } from "../../core/verbs/params.ts";
+
 import type { Broker } from "../../core/ports/broker.ts";
+import type { Params } from "../../core/verbs/params.ts";
 import { changeOf, type SystemChange } from "./change.ts";
 import type { AnySystem, SystemDefinition } from "./define.ts";
 import { readOf, type SystemRead } from "./read.ts";

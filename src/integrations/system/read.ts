@@ -1,12 +1,13 @@
 // A verb that only reads in an outside system, as the action that dispatch knows.
 
-import { type AnyAction, type Asking, defineRead } from "../../core/verbs/action.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
 import type { Message } from "../../core/messages/message.ts";
-import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { type AnyAction, defineRead } from "../../core/verbs/action.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ReadTraits } from "../../core/verbs/verb-traits.ts";
-import { waitingFor } from "../../core/async/waiting.ts";
 import { type Chosen, chooseInstance, instanceParams, type NamedSystem, placesOfInstance, portFor } from "./choose.ts";
 
 export interface SystemRead<Port, P extends Params, F> extends ReadTraits {

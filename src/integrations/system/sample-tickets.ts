@@ -1,6 +1,7 @@
 // What the stand-ins of trackers keep.
+
+import type { TrackerSettings } from "../../core/config/tracker.ts";
 import type { Json } from "../../core/json/json.ts";
-import type { TrackerSettings } from "../../core/ports/tracker.ts";
 import type { StandIn, StandInAnswer } from "./stand-in.ts";
 
 export interface KeptTicket {

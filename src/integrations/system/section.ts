@@ -1,8 +1,8 @@
 // A system's section of the configuration: a list of its servers, each with what all servers have and what is the system's own.
 import { clusterFieldKeys, clusterLabelKeys, scopeOf } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
-import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import * as s from "../../core/config/settings.ts";
+import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AnySystem, Configured } from "./define.ts";
 import { isOverNats } from "./over-nats.ts";
 

@@ -1,10 +1,11 @@
 // What issue trackers share: their place in the configuration, text that stays text, and how answers are read.
 
 import type { Config } from "../../core/config/config.ts";
+import type { TrackerSettings } from "../../core/config/tracker.ts";
 import type { Json } from "../../core/json/json.ts";
-import { oneLine } from "../../core/text/one-line.ts";
-import type { Ticket, TicketDraft, Tracker, TrackerSettings } from "../../core/ports/tracker.ts";
+import type { Ticket, TicketDraft, Tracker } from "../../core/ports/tracker.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import type { Configured } from "./define.ts";
 

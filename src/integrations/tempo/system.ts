@@ -1,7 +1,8 @@
 // Tempo as the bot knows it. Source: grafana.com/docs/tempo/latest/api_docs and its “TraceQL”.
+
+import * as s from "../../core/config/settings.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { attributesOf, msAt, spansIn } from "../system/otlp-spans.ts";

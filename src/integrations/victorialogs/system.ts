@@ -1,16 +1,17 @@
 // VictoriaLogs as the bot knows it. Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
 
-import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { Kept, Sought } from "../../core/ports/log-search.ts";
-import { tryJson } from "../../core/json/read-json.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import { timeSlices } from "../../core/async/turns.ts";
+import * as s from "../../core/config/settings.ts";
+import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
+import type { Kept, Sought } from "../../core/ports/log-search.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi, JsonAsk } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
 import { originFields, originOf } from "../system/log-origin.ts";
-import { type LogSystem, type Logs, searchIn } from "../system/log-search.ts";
+import { type Logs, searchIn } from "../system/log-search.ts";
+import type { LogSystem } from "../system/log-system.ts";
 import { confined, filterOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {

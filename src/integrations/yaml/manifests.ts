@@ -1,8 +1,8 @@
 // The Manifests port: a worker thread with a deadline, one text after another.
 import { Worker } from "node:worker_threads";
+import { threadEnv } from "../../core/async/thread-env.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { threadEnv } from "../../core/async/thread-env.ts";
 import { deadlineOf, defaultLimits, type ManifestLimits, weightOf } from "./limits.ts";
 import type { Job } from "./worker.ts";
 

@@ -1,7 +1,8 @@
 // Zipkin as the bot knows it. Source: zipkin.io/zipkin-api, version 2.
+
+import * as s from "../../core/config/settings.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import * as s from "../../core/config/settings.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { pageAddress } from "../system/trace-page.ts";

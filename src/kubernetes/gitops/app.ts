@@ -1,6 +1,7 @@
 // Whether an app is in sync and why not, from its status.
-import type { AppRow } from "../../core/kube/app.ts";
+
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { AppRow } from "../../core/kube/app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 
 export const isArgo = (app: JsonObject): boolean => textAt(app, "kind") === "Application";

@@ -1,6 +1,7 @@
 // Who an object says that its owners are. Anybody can copy a label, so only the app's own list is proof.
-import { appKinds } from "../../core/kube/app.ts";
+
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { appKinds } from "../../core/kube/app.ts";
 import { type Locator, labelsOf } from "../../core/kube/kube.ts";
 
 export interface Claim {

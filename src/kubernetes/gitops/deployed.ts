@@ -1,7 +1,8 @@
 // What an app deploys, and where: by itself, and through the apps that it deploys.
-import { appKinds, type Deployed } from "../../core/kube/app.ts";
+
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { appKinds, type Deployed } from "../../core/kube/app.ts";
 import type { Locator } from "../../core/kube/kube.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { isArgo } from "./app.ts";

@@ -1,8 +1,9 @@
 // The operation that asks Argo CD for a sync: how it starts clean, whose it is, and how it is stopped.
-import { appKinds } from "../../core/kube/app.ts";
+
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { appKinds } from "../../core/kube/app.ts";
 import { type Call, requestAnnotation } from "../../core/kube/kube.ts";
-import type { ObjectChange } from "../../core/records/plan.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
 
 /**
  * The controller merges a new operation into the state of the last one, and resumes from the result: with that one's `prune` and

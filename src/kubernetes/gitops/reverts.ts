@@ -1,9 +1,9 @@
 // Whether an app would revert a change. Whatever leaves a doubt counts as no.
 
-import { fits } from "../../core/text/glob.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { type Kind, type Locator, labelsOf } from "../../core/kube/kube.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import { type Kind, type Locator, labelsOf } from "../../core/kube/kube.ts";
+import { fits } from "../../core/text/glob.ts";
 import { fieldDifferences } from "../diff.ts";
 import { lastAppliedAnnotation, meaningOf } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";

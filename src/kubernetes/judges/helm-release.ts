@@ -1,7 +1,7 @@
 // Reads Helm's own word on a revision from the label of its Secret.
 
-import { isPending } from "../../core/records/helm.ts";
 import { textAt } from "../../core/json/json.ts";
+import { isPending } from "../../core/records/helm.ts";
 import type { Judge } from "./judge.ts";
 
 export const helmReleaseJudge: Judge = {

@@ -1,8 +1,9 @@
 // Reads the same thing in several clusters, as far as the policy and RBAC let the reader, and names what is missing.
-import type { Checking } from "../../core/verbs/check.ts";
-import { flag } from "../../core/verbs/params.ts";
+
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Checking } from "../../core/verbs/check.ts";
+import { flag } from "../../core/verbs/params.ts";
 import { type InCluster, inClusters } from "./in-clusters.ts";
 import { clusterOf } from "./live.ts";
 

@@ -1,12 +1,13 @@
 // Runs a check in each cluster of the target, and lists objects for it as far as the policy lets the asker read them.
-import type { Check, Checking, Problem, Verdict } from "../../core/verbs/check.ts";
-import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { KubeObject } from "../../core/kube/kube.ts";
-import { clusterIn, type Target } from "../../core/verbs/params.ts";
-import type { Cluster } from "../../core/ports/clusters.ts";
-import { isRefusal } from "../../core/refusal.ts";
+
 import { ownTurn } from "../../core/async/turns.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Check, Checking, Problem, Verdict } from "../../core/verbs/check.ts";
+import { clusterIn, type Target } from "../../core/verbs/params.ts";
 import { listerOf, type Narrowing } from "./list.ts";
 import { clusterOf, type Live } from "./live.ts";
 import { scopeIn } from "./place.ts";

@@ -1,10 +1,10 @@
 // All objects of a kind that the person may list, with what is missing from them.
 
+import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, ListQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import type { Live } from "./live.ts";
 
 export interface Listed {

@@ -1,10 +1,11 @@
 // An object that is made once from another one, such as a Job from its CronJob.
-import type { Asking } from "../../core/verbs/action.ts";
+
 import type { JsonObject } from "../../core/json/json.ts";
 import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
-import type { ObjectChange } from "../../core/records/plan.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Asking } from "../../core/verbs/context.ts";
 import { clusterOf, type Live, readLive } from "./live.ts";
 
 export interface Origin extends Live {

@@ -1,8 +1,8 @@
 // Who else has a word about a workload: the autoscalers and disruption budgets of its namespace.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
-import type { Observation } from "../../core/records/plan.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { Observation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Neighbours } from "../ownership.ts";
 import { clusterOf, type Live, readLive } from "./live.ts";

@@ -1,6 +1,7 @@
 // Reads the app that an object names as its owner, with the person's own rights.
-import { appKinds } from "../../core/kube/app.ts";
+
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { appKinds } from "../../core/kube/app.ts";
 import type { Kind, KubeObject, Locator } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

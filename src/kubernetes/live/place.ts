@@ -1,8 +1,9 @@
 // Which cluster a read goes to, and what it says when there is no telling.
-import { nearest } from "../../core/text/nearest.ts";
-import type { Target } from "../../core/verbs/params.ts";
+
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import { clusterOf } from "./live.ts";
 
 /** The named one, else the only or default one; dispatch fills in the channel's before. */

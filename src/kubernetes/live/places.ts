@@ -1,7 +1,8 @@
 // A target as the policy sees it.
-import type { Target } from "../../core/verbs/params.ts";
+
 import type { Place } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Target } from "../../core/verbs/params.ts";
 
 /** Labels are known only of objects that a plan read: until then an object may have any. */
 export function placesOf(clusters: Clusters, target: Target): readonly Place[] {

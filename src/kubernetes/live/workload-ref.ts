@@ -5,8 +5,8 @@ import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { rolloutHash, rolloutResource } from "../argo-rollout.ts";
 import { selectorText } from "../selector.ts";
-import { readWorkload, type Workload } from "./neighbours.ts";
 import { clusterOf, type Live } from "./live.ts";
+import { readWorkload, type Workload } from "./neighbours.ts";
 
 export const isDeployment = ({ kind }: Locator): boolean => kind.group === "apps" && kind.kind === "Deployment";
 

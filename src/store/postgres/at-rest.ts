@@ -1,10 +1,10 @@
 // What a PostgreSQL database holds, read without a store: the audit log's lines, and any table's rows, page by page.
 import type { Client } from "pg";
 import type { StoredTable } from "../at-rest.ts";
-import type { AuditHead } from "../audit.ts";
 import type { Row, SqlValue } from "../messages.ts";
-import { alone, type PostgresOptions } from "./open.ts";
+import type { AuditHead } from "../under-way.ts";
 import { command, send } from "./send.ts";
+import { alone, type PostgresOptions } from "./single-connection.ts";
 
 const pageRows = 1_000;
 

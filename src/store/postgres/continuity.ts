@@ -1,8 +1,8 @@
 // Whether a connection still leads to the log that this process wrote: a standby may have taken over that never got the end of it.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { AuditHead } from "../audit.ts";
 import type { Loss } from "../store-on.ts";
+import type { AuditHead } from "../under-way.ts";
 import type { Round } from "./round.ts";
 
 export class Continuity {

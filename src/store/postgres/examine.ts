@@ -1,8 +1,9 @@
 // What a database says of itself, and whether it will do.
-import { alone, type PostgresOptions } from "./open.ts";
+
 import { refusalOf, type ServerFacts } from "./refusals.ts";
 import { command, sendOne } from "./send.ts";
 import { sharesConnections } from "./session.ts";
+import { alone, type PostgresOptions } from "./single-connection.ts";
 
 export interface ExaminedDatabase extends ServerFacts {
   /** Why it cannot be used, or null. */

@@ -3,7 +3,8 @@ import type { Migration } from "../migrate.ts";
 import { migrations } from "../migrations/index.ts";
 import { tablesIn } from "./dialect.ts";
 import { migrateOn, pendingOn } from "./migrate.ts";
-import { alone, type PostgresOptions, rightsMissing } from "./open.ts";
+import { rightsMissing } from "./open.ts";
+import { alone, type PostgresOptions } from "./single-connection.ts";
 
 type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
 

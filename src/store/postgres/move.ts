@@ -6,8 +6,8 @@ import type { Row, SqlValue, Statement } from "../messages.ts";
 import { migrations } from "../migrations/index.ts";
 import { linesOn, rowsOn } from "./at-rest.ts";
 import { beginAlone, migrateOn } from "./migrate.ts";
-import { alone, type PostgresOptions } from "./open.ts";
 import { command, send } from "./send.ts";
+import { alone, type PostgresOptions } from "./single-connection.ts";
 
 export interface Move {
   readonly tables: readonly StoredTable[];

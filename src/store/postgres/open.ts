@@ -3,33 +3,25 @@ import pg from "pg";
 import type { RandomBytes } from "../../core/ids.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
-import type { AuditHead } from "../audit.ts";
 import { databaseOn } from "../dialect.ts";
 import type { Statement, StatementResult } from "../messages.ts";
 import { migrations } from "../migrations/index.ts";
 import { keyOfStore } from "../same-key.ts";
 import { type Loss, type StoreOptions, storeOn } from "../store-on.ts";
+import type { AuditHead } from "../under-way.ts";
 import type { Address } from "./address.ts";
 import { hasRequestsOn, holdsRecord, storedHeadOn } from "./at-rest.ts";
-import { askOn, type DatabaseClock, type LocalClock, startClock } from "./clock.ts";
+import { askOn, type DatabaseClock, startClock } from "./clock.ts";
 import { postgres } from "./dialect.ts";
 import { examineDatabase } from "./examine.ts";
 import { faultOf } from "./faults.ts";
 import { Lane } from "./lane.ts";
 import { lookUpOn } from "./look-up.ts";
 import { migrateOn } from "./migrate.ts";
-import { cannotConnect } from "./refusals.ts";
 import { send, sendOne } from "./send.ts";
-import { beginSession } from "./session.ts";
-import { type PostgresSettings, poolConfig } from "./settings.ts";
-
-export interface PostgresOptions {
-  readonly settings: PostgresSettings;
-  /** What the address came from: the variable that sentences name. */
-  readonly name: string;
-  readonly local: LocalClock;
-  readonly log: Log;
-}
+import type { PostgresSettings } from "./session.ts";
+import { poolConfig } from "./settings.ts";
+import { alone, ended, type PostgresOptions } from "./single-connection.ts";
 
 export interface ReachedDatabase {
   /** The database's time: the one that counts for every replica. */
@@ -77,45 +69,6 @@ export async function reachDatabase(options: PostgresOptions): Promise<ReachedDa
     holds: (head) => holdsRecord(options, head),
     open: (how) => openOn(options, { ...how, reads, close }),
   };
-}
-
-const goodbyeMs = 2_000;
-/** At a start much is done at once: a busy process must not be taken for a database that is away. */
-const firstConnectionMs = 10_000;
-
-/** A connection of its own, without the deadlines of daily work: to look, migrate and move. */
-export async function alone<T>(
-  { settings, name, local }: Pick<PostgresOptions, "settings" | "name" | "local">,
-  work: (client: pg.Client) => Promise<T>,
-): Promise<T> {
-  const { address, connectWithinMs } = settings;
-  const firstWithinMs = Math.max(connectWithinMs, firstConnectionMs);
-  const patient = { ...settings, answerWithinMs: 600_000, lockWithinMs: 60_000, idleWithinMs: 60_000 };
-  const client = new pg.Client({
-    ...poolConfig(patient, { max: 1, pipeline: true }),
-    connectionTimeoutMillis: firstWithinMs,
-  });
-  // An error without a statement is one of the next statement.
-  client.on("error", () => undefined);
-  try {
-    await client.connect();
-    await beginSession(client, { ...patient, connectWithinMs: firstWithinMs });
-  } catch (error) {
-    await ended(client, local);
-    throw cannotConnect(error, address, name);
-  }
-  try {
-    return await work(client);
-  } finally {
-    await ended(client, local);
-  }
-}
-
-/** A goodbye that nobody answers is not waited for: the sockets go with the process. */
-async function ended(what: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
-  const stop = new AbortController();
-  const end = what.end().catch(() => undefined);
-  await Promise.race([end.finally(() => stop.abort()), clock.wait(goodbyeMs, stop.signal)]);
 }
 
 function poolOn(

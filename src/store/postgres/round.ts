@@ -1,8 +1,8 @@
 // One transaction of the database, in which several pieces of work are done one after another and committed together.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { AuditHead } from "../audit.ts";
 import type { Statement, StatementResult } from "../messages.ts";
+import type { AuditHead } from "../under-way.ts";
 import { faultOf } from "./faults.ts";
 import { command, send, together } from "./send.ts";
 

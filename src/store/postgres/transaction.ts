@@ -1,9 +1,8 @@
 // One piece of work within a round: what fails of it is taken back to its own savepoint, or with the round that it was the first of.
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { AuditHead } from "../audit.ts";
 import { type Database, databaseOn } from "../dialect.ts";
 import type { Statement, StatementResult } from "../messages.ts";
-import type { Transaction } from "../under-way.ts";
+import type { AuditHead, Transaction } from "../under-way.ts";
 import { postgres } from "./dialect.ts";
 import type { Round } from "./round.ts";
 import { command } from "./send.ts";

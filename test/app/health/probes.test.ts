@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { probesOf, type Watched } from "../../../src/app/health/probes.ts";
 import type { Refusing } from "../../../src/core/parts.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { probesOf, type Watched } from "../../../src/app/health/probes.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { pause } from "../../support/pause.ts";

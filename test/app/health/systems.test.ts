@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { refuse } from "../../../src/core/refusal.ts";
 import { systemsLook } from "../../../src/app/health/systems.ts";
+import { refuse } from "../../../src/core/refusal.ts";
 
 test("each is asked once a minute, a fault counts as no answer, and a slow one holds nobody up", async () => {
   let now = 0;

@@ -1,13 +1,13 @@
 // How those who run the bot hear of its parts: once, whichever of several processes says it first.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { makeBell } from "../../../src/app/base.ts";
+import type { News } from "../../../src/app/health/step.ts";
+import type { Workspace } from "../../../src/app/slack.ts";
+import { tellOperators } from "../../../src/app/tell-operators.ts";
 import type { Config } from "../../../src/core/config/config.ts";
 import type { PartHealth } from "../../../src/core/ports/health.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import type { News } from "../../../src/app/health/step.ts";
-import { makeBell } from "../../../src/app/base.ts";
-import type { Workspace } from "../../../src/app/slack.ts";
-import { tellOperators } from "../../../src/app/tell-operators.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
 
 const part = (name: string): PartHealth => ({

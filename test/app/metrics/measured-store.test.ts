@@ -1,11 +1,11 @@
 // What is counted of the store: what became durable, and nothing of what did not.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AuditRecord } from "../../../src/core/records/audit.ts";
-import { type Store, StoreUnavailable, type Tx } from "../../../src/core/ports/store.ts";
-import { plainEvent } from "../../../src/dispatch/record.ts";
 import { measuredStore } from "../../../src/app/metrics/measured-store.ts";
 import { makeMetrics } from "../../../src/app/metrics/registry.ts";
+import { type Store, StoreUnavailable, type Tx } from "../../../src/core/ports/store.ts";
+import type { AuditRecord } from "../../../src/core/records/audit.ts";
+import { plainEvent } from "../../../src/dispatch/record.ts";
 
 /** Does the work, then ends as it is told. */
 function storeThat(ends: () => void): Store {

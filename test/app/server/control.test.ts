@@ -4,9 +4,9 @@ import { existsSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
-import { linesIn } from "../../../src/audit/files.ts";
 import { type ControlSource, controlPath, listenForControl } from "../../../src/app/server/control.ts";
 import { findBot } from "../../../src/app/server/control-client.ts";
+import { linesIn } from "../../../src/audit/files.ts";
 import { silent, temporaryDirectory } from "../../store/samples.ts";
 
 const status = {

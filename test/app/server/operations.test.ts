@@ -6,9 +6,9 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { PartHealth } from "../../../src/core/ports/health.ts";
 import { type Answers, listenForOperations } from "../../../src/app/operations/listen.ts";
 import { readiness } from "../../../src/app/operations/ready.ts";
+import type { PartHealth } from "../../../src/core/ports/health.ts";
 import { silent } from "../../store/samples.ts";
 import { longPause } from "../../support/pause.ts";
 

@@ -1,15 +1,18 @@
 // The pages of a sign-in on a real store and a real listener, between scripted providers and people.
 import type { TestContext } from "node:test";
-import type { AuditRecord } from "../../../src/core/records/audit.ts";
+import { features } from "../../../src/app/features.ts";
+import { serveWeb } from "../../../src/app/server/serve.ts";
+import { signInRoutes } from "../../../src/app/web/sign-in.ts";
 import type { IdentityConfig } from "../../../src/core/config/config.ts";
+import { answering } from "../../../src/core/http/route.ts";
 import { asGroupName } from "../../../src/core/ids.ts";
 import { humanOf, type Person, refOf } from "../../../src/core/person.ts";
 import type { GroupConfig } from "../../../src/core/policy/policy.ts";
 import type { Identity } from "../../../src/core/ports/identity.ts";
 import type { Authentication } from "../../../src/core/ports/identity-provider.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
+import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
-import { handOverKubeconfig } from "../../../src/features/access/hand-over.ts";
 import type { Deps, StepUpAsked, StepUpOffer } from "../../../src/dispatch/deps.ts";
 import type { SignInDeps, SignInEnds } from "../../../src/dispatch/sign-in/deps.ts";
 import { type SignInFlow, signInFlow } from "../../../src/dispatch/sign-in/flow.ts";
@@ -19,12 +22,17 @@ import { linkPurpose } from "../../../src/dispatch/sign-in/link.ts";
 import { stepUpOffer } from "../../../src/dispatch/sign-in/offer.ts";
 import { votePurpose } from "../../../src/dispatch/sign-in/vote.ts";
 import { vote } from "../../../src/dispatch/vote/vote.ts";
+import { handOverKubeconfig } from "../../../src/features/access/hand-over.ts";
 import { type LinkBook, makeLinkBook } from "../../../src/identity/book.ts";
 import { type KnowingPeople, linkedPeople } from "../../../src/identity/people.ts";
-import { answering } from "../../../src/core/http/route.ts";
-import { serveWeb } from "../../../src/app/server/serve.ts";
-import { signInRoutes } from "../../../src/app/web/sign-in.ts";
-import { type ManualClock, manualClock, random, silent, temporaryDirectory, temporaryStore } from "../../store/samples.ts";
+import {
+  type ManualClock,
+  manualClock,
+  random,
+  silent,
+  temporaryDirectory,
+  temporaryStore,
+} from "../../store/samples.ts";
 import { type Browser, openBrowser } from "../../support/browser.ts";
 import { type ScriptedProvider, scriptedProvider } from "../../support/scripted-provider.ts";
 
@@ -106,6 +114,7 @@ export async function signInBench(t: TestContext, groups: readonly GroupConfig[]
       ...{ store, clock, people, random, log: silent, verbs: new Map(), sealedBecause: () => null },
       ...{ channels: { approvals: "C0APPR001", audit: "C0AUDIT01" }, nudge: () => undefined },
       offerStepUp: (asked: StepUpAsked) => offerStepUp(asked),
+      features,
     } as unknown as Deps;
     const ends: SignInEnds = {
       async castVote(input, proof) {

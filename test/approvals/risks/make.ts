@@ -2,7 +2,7 @@
 import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import { at, type JsonObject, textAt } from "../../../src/core/json/json.ts";
-import type { PreviewedChange } from "../../../src/core/records/plan.ts";
+import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 
 export interface Manifest {
   readonly apiVersion: string;

@@ -5,7 +5,8 @@ import fc from "fast-check";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
 import { solve } from "../../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../../src/core/ids.ts";
-import type { Decision, Match, Rule } from "../../../src/core/policy/policy.ts";
+import type { Match } from "../../../src/core/policy/match.ts";
+import type { Decision, Rule } from "../../../src/core/policy/policy.ts";
 import type { RiskKind } from "../../../src/core/policy/risk.ts";
 import { makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "../make.ts";
 

@@ -1,11 +1,11 @@
 // The same by the program: planned, each call sent once, and what was stored compared with what was approved.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { writeChange } from "../../../src/dispatch/execute/write-change.ts";
 import { prepare } from "../../../src/dispatch/plan/prepare.ts";
 import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";

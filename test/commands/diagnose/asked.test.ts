@@ -1,12 +1,12 @@
 // What a diagnosis reads: little of what is well, and more only where a message points to it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 import { ago, deployment, now, object, pod, replicaSet, service } from "./objects.ts";

@@ -1,9 +1,9 @@
 // A release that waits for a Job: the Job that gave up is the cause, and the late release its effect.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
-import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { ago, deployment, factsOf, object, pod, replicaSet, waiting } from "./objects.ts";
 
 const progressing = {

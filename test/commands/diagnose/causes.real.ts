@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { at, listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
-import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { until } from "../../cluster/until.ts";
 import { type RealBed, startRealBed } from "./real-bed.ts";
 import type { Fault, Twin } from "./staged/fault.ts";

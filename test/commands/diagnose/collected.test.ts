@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { type SampleCluster, startSampleCluster } from "../../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../../demo/cluster/json.ts";
-import { systemClock } from "../../../src/core/time/system-clock.ts";
+import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";
 
 const startMs = Date.UTC(2026, 0, 1);

@@ -1,15 +1,15 @@
 // Custom resources and throttling from the question to the answer, and a cluster that does not answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
 import { textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
-import type { Target } from "../../../src/core/verbs/params.ts";
 import type { Cluster } from "../../../src/core/ports/clusters.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import type { Facts } from "../../../src/commands/diagnose/facts.ts";
+import type { Target } from "../../../src/core/verbs/params.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { aborted, harmless, kafka, rollout, slowed } from "./cases/custom.ts";
 import { fakeCluster } from "./fake-cluster.ts";

@@ -1,7 +1,8 @@
 // Objects for diagnoses, written short; each is what the API server serves of it.
+
+import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import type { Json, JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
-import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 
 /** When every diagnosis of the tests is made. */
 export const now = Date.parse("2026-12-18T14:06:00Z");

@@ -1,10 +1,10 @@
 // What looks odd and is well gives nothing; and of several troubles the one that brings about the others comes first.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../../src/core/json/json.ts";
-import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { diagnose, risksToTell } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { ago, crashing, deployment, factsOf, now, object, pod, replicaSet, service } from "./objects.ts";
 
 const around = [deployment(2), replicaSet(1, 9_000), pod("checkout-1-a"), pod("checkout-1-b"), service()];

@@ -1,13 +1,13 @@
 // A real control plane on which troubles are staged, and what a diagnosis says of them.
 import { randomBytes } from "node:crypto";
-import { systemClock } from "../../../src/core/time/system-clock.ts";
+import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { collect } from "../../../src/commands/diagnose/gather/collect.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import type { Target } from "../../../src/core/verbs/params.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import type { Facts } from "../../../src/commands/diagnose/facts.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
+import type { Target } from "../../../src/core/verbs/params.ts";
 import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";
 import { startTestCluster } from "../../cluster/start.ts";
 import { createNamespace, output } from "../../cluster/test-cluster.ts";

@@ -1,8 +1,8 @@
 // Words of real clusters that are easy to misread.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { ago, crashing, deployment, event, factsOf, object, pod, waiting } from "./objects.ts";
 
 const first = (...objects: readonly KubeObject[]) => diagnose(factsOf(objects)).causes[0];

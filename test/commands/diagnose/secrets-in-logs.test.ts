@@ -1,10 +1,10 @@
 // Programs print secrets as they end: no diagnosis repeats them, nor a half of one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { Gathering } from "../../../src/commands/diagnose/gather/gathering.ts";
-import type { Json } from "../../../src/core/json/json.ts";
 import { reasonIn } from "../../../src/commands/diagnose/log-reason.ts";
+import type { Json } from "../../../src/core/json/json.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { knownSecrets } from "../../../src/kubernetes/redact-known.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 

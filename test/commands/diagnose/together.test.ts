@@ -1,10 +1,10 @@
 // Several troubles at once: the quiet guilty one comes first, and what is well in its own way says nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { JsonObject } from "../../../src/core/json/json.ts";
-import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import {
   ago,
   crashing,

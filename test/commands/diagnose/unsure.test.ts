@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnosisLines } from "../../../src/cli/diagnosis-text.ts";
-import { render } from "../../../src/commands/diagnose/gather/render.ts";
 import type { Cause } from "../../../src/commands/diagnose/cause.ts";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import { render } from "../../../src/commands/diagnose/gather/render.ts";
 import { nameOf } from "../../../src/commands/diagnose/named.ts";
 import { deployment, factsOf } from "./objects.ts";
 

@@ -1,11 +1,11 @@
 // A change shortly before the trouble is evidence only where the failing pods use what was changed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import type { UsedChange } from "../../../src/commands/diagnose/facts.ts";
 import { usedChanges } from "../../../src/commands/diagnose/gather/of-changes.ts";
 import type { Cluster } from "../../../src/core/ports/clusters.ts";
 import type { RecentChange, SeenChanges } from "../../../src/core/ports/recent-changes.ts";
-import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import type { UsedChange } from "../../../src/commands/diagnose/facts.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { crashing, deployment, event, factsOf, now, pod, replicaSet, waiting } from "./objects.ts";
 

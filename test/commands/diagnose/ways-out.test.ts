@@ -1,10 +1,10 @@
 // Every command that a diagnosis offers can be typed as it stands.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { cases } from "./cases/index.ts";
 

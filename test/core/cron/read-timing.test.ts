@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { readTiming } from "../../../src/core/cron/read-timing.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { weekdays } from "../../../src/core/time/weekdays.ts";
-import { readTiming } from "../../../src/core/cron/read-timing.ts";
 import { runs } from "../../support/property-runs.ts";
 
 const here = { zone: "UTC", now: Date.UTC(2026, 0, 5) };

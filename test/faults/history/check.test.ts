@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { vkeyOf } from "../../../src/audit/note.ts";
-import type { AuditActor, AuditEvent } from "../../../src/core/records/audit.ts";
-import { digestOf } from "../../../src/core/json/digest.ts";
 import type { HumanId, RequestId } from "../../../src/core/ids.ts";
+import { digestOf } from "../../../src/core/json/digest.ts";
+import type { AuditActor, AuditEvent } from "../../../src/core/records/audit.ts";
 import { checkpointAt, linesOf, newSigner, timeOf } from "../../audit/logs.ts";
 import { detailsFor, headOf, pruned, withoutWords } from "../../audit/pruned-logs.ts";
 import { check } from "./check.ts";

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import type { Bot } from "../../../src/app/start-bot.ts";
+import type { Bot } from "../../../src/app/bot.ts";
 import { type FaultProxy, startFaultProxy } from "../../support/fault-proxy.ts";
 import { identitySecrets, startTown, type Town } from "../../support/town.ts";
 import type { OpenedRecord } from "./backends.ts";

@@ -1,8 +1,8 @@
 // The history made easy to ask: records by request, calls by the request that they are for, deeds with their ends.
 import { prunedSeq } from "../../../src/audit/entry.ts";
 import { readPruning } from "../../../src/audit/pruning/record.ts";
-import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { RequestId } from "../../../src/core/ids.ts";
+import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Deed, FrontEvent, History, Loss } from "./history.ts";
 
 export interface Op {

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import type { Grant } from "../../../src/core/records/access.ts";
+import { isRefusal } from "../../../src/core/refusal.ts";
 import { againMsOf, nextWarning, warningDue, warningsOf } from "../../../src/features/access/model/grant-jobs.ts";
 import { type GrantEvent, stepGrant } from "../../../src/features/access/model/grant-life.ts";
 import { mayEnd } from "../../../src/features/access/model/may-end.ts";
-import type { Grant } from "../../../src/core/records/access.ts";
-import { isRefusal } from "../../../src/core/refusal.ts";
 import { makePerson } from "../../approvals/make.ts";
 import { requestId, sampleGrant } from "../../store/samples.ts";
 

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Grant } from "../../../src/core/records/access.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import type { ObjectRef } from "../../../src/core/kube/kube.ts";
 import { type Person, refOf } from "../../../src/core/person.ts";
+import type { Grant } from "../../../src/core/records/access.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { ana, bob, type SignInBench, signInBench } from "../../app/server/sign-in-bench.ts";
 import { deploymentKind, requestId, sampleGrant } from "../../store/samples.ts";
 import type { Shown } from "../../support/browser.ts";
-import { ana, bob, type SignInBench, signInBench } from "../../app/server/sign-in-bench.ts";
 
 const hour = 3_600_000;
 const id = requestId("7");

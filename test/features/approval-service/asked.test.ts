@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changeView } from "../../../src/changes/view.ts";
-import { statement } from "../../../src/features/approval-service/model/verb.ts";
-import type { Asking } from "../../../src/core/verbs/action.ts";
-import { commandsAs } from "../../../src/core/verbs/command-text.ts";
 import { digestOfText } from "../../../src/core/json/digest.ts";
 import type { Json } from "../../../src/core/json/json.ts";
 import { effectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { commandsAs } from "../../../src/core/verbs/command-text.ts";
+import type { Asking } from "../../../src/core/verbs/context.ts";
 import { readAsked } from "../../../src/features/approval-service/model/asked.ts";
 import { credentialsIn } from "../../../src/features/approval-service/model/credentials.ts";
+import { statement } from "../../../src/features/approval-service/model/verb.ts";
 import { migration } from "../../support/caller.ts";
 
 const body = (more: object) => JSON.stringify({ ...migration, ...more });

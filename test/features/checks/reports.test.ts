@@ -1,11 +1,11 @@
 // A report's job: whatever ends it in between, its answer comes once; and what an outage kept is news for an hour.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { defineRead } from "../../../src/core/verbs/action.ts";
 import type { AccountConfig, ReportConfig } from "../../../src/core/config/config.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
-import type { Handling } from "../../../src/dispatch/handle.ts";
+import { defineRead } from "../../../src/core/verbs/action.ts";
+import type { Handling } from "../../../src/dispatch/handling.ts";
 import { runReport } from "../../../src/features/checks/reports/run.ts";
 import { reportJob } from "../../../src/features/checks/reports/times.ts";
 import { makePolicy, makeRule } from "../../approvals/make.ts";

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { incidents } from "../../../src/config/sections/incidents.ts";
-import { firedAlert } from "../../../src/core/records/alert.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
+import { firedAlert } from "../../../src/core/records/alert.ts";
+import { readDelivery } from "../../../src/features/incidents/alert-webhook.ts";
 import { withWorst, worstOf } from "../../../src/features/incidents/model/alerts.ts";
 import { escalationDue, reminderDue, responseDue } from "../../../src/features/incidents/model/due.ts";
 import { actOn } from "../../../src/features/incidents/model/life.ts";
 import { mergeSteps } from "../../../src/features/incidents/model/merge.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
-import { readDelivery } from "../../../src/features/incidents/alert-webhook.ts";
 
 const minuteMs = 60_000;
 const config = { ...readSetting(incidents, {}), timeZone: "Europe/Berlin" };

@@ -1,9 +1,9 @@
 // What is read from a Job's log, on results of the real tools.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { withoutRows } from "../../../src/core/messages/without-rows.ts";
 import { readLog } from "../../../src/features/quality/model/readers/read-log.ts";
 import type { Format } from "../../../src/features/quality/model/readers/report.ts";
-import { withoutRows } from "../../../src/core/messages/without-rows.ts";
 import { resultOf, rows } from "./results.ts";
 
 const now = Date.now();

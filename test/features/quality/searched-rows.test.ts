@@ -4,7 +4,8 @@ import { test } from "node:test";
 import { searchLogs } from "../../../src/commands/cluster/logs/search-logs.ts";
 import type { LogLine, Sought } from "../../../src/core/ports/log-search.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
-import { type LogSystem, searchIn } from "../../../src/integrations/system/log-search.ts";
+import { searchIn } from "../../../src/integrations/system/log-search.ts";
+import type { LogSystem } from "../../../src/integrations/system/log-system.ts";
 import { resultOf, rows } from "./results.ts";
 
 const linesOf = (pod: string, text: string): readonly LogLine[] =>

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import type { Parameter } from "../../../src/core/runbooks/runbook.ts";
 import { fill } from "../../../src/core/runbooks/fill.ts";
+import type { Parameter } from "../../../src/core/runbooks/runbook.ts";
 import { readValues } from "../../../src/features/runbooks/model/values.ts";
 
 const parameters: readonly Parameter[] = [

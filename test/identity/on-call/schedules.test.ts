@@ -4,12 +4,12 @@ import { test } from "node:test";
 import type { Shift, ShiftSource } from "../../../src/core/ports/on-call.ts";
 import type { People } from "../../../src/core/ports/people.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
-import { whyNoAddress } from "../../../src/integrations/https/addresses.ts";
-import { get } from "../../../src/integrations/https/get.ts";
 import { linkedShifts } from "../../../src/identity/on-call/linked-shifts.ts";
 import { onShiftPeople } from "../../../src/identity/on-call/on-shift-people.ts";
 import { makeOnCall, notHeard } from "../../../src/identity/on-call/schedules.ts";
 import { shiftsAt } from "../../../src/identity/on-call/shifts.ts";
+import { whyNoAddress } from "../../../src/integrations/https/addresses.ts";
+import { get } from "../../../src/integrations/https/get.ts";
 import { makePerson, minute, start } from "../../approvals/make.ts";
 import { manualClock, silent } from "../../store/samples.ts";
 

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { rotation } from "../../../src/identity/on-call/rotation.ts";
 import { ical } from "../../../src/integrations/ical/index.ts";
 import { pagerduty } from "../../../src/integrations/pagerduty/index.ts";
 import { pagerDutyStandIn } from "../../../src/integrations/pagerduty/stand-in.ts";
-import { rotation } from "../../../src/identity/on-call/rotation.ts";
 import { firstHandover, known, onCallContract, override, weekMs } from "../../contracts/on-call.ts";
 import { portOf, serveStandIn } from "../../support/stood-in.ts";
 import type { TlsApi } from "../../support/tls-api.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
-import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";
 import { sendJson, startScriptedCluster, status } from "../../support/scripted-cluster.ts";
 

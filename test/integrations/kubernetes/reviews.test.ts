@@ -1,7 +1,8 @@
 // What somebody may see is asked once for many, kept for half a minute, and gone then.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Access, Allowed } from "../../../src/core/ports/clusters.ts";
+import type { Access } from "../../../src/core/kube/access.ts";
+import type { Allowed } from "../../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
 import type { Impersonation } from "../../../src/integrations/kubernetes/impersonate.ts";
 import { Reviews } from "../../../src/integrations/kubernetes/reviews.ts";

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { verbs } from "../../../src/commands/index.ts";
-import type { Asking } from "../../../src/core/verbs/action.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import { readArgs } from "../../../src/core/verbs/params.ts";
 import type { Manifests } from "../../../src/core/ports/manifests.ts";
 import type { CommandInput } from "../../../src/core/ports/surface.ts";
 import { noSystems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import type { Asking } from "../../../src/core/verbs/context.ts";
+import { readArgs } from "../../../src/core/verbs/params.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { respelled } from "../../../src/dispatch/parse/respell.ts";
 import { fieldsOf, specOf } from "../../../src/integrations/operators/schema/fields.ts";

@@ -1,8 +1,8 @@
 // A plot's text is text, whatever stands in it, and its lines are what was measured.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { systemClock } from "../../../src/core/time/system-clock.ts";
 import type { Picture } from "../../../src/core/messages/picture.ts";
+import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { placed } from "../../../src/integrations/pictures/labels.ts";
 import { openPictures } from "../../../src/integrations/pictures/open.ts";
 import { svgOf } from "../../../src/integrations/pictures/svg.ts";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { carriedOut, releases, withMarks } from "../../../src/commands/cluster/changes/marks.ts";
-import type { AnyAction } from "../../../src/core/verbs/action.ts";
+import { momentsIn } from "../../../src/commands/diagnose/moments.ts";
 import { type Message, message } from "../../../src/core/messages/message.ts";
 import type { Picture } from "../../../src/core/messages/picture.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
-import { momentsIn } from "../../../src/commands/diagnose/moments.ts";
+import type { AnyAction } from "../../../src/core/verbs/action.ts";
 import { asking, refTo, startMs } from "../../commands/make.ts";
 
 const ago = (minutes: number): number => startMs - minutes * 60_000;

@@ -8,7 +8,7 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import { addMatcher, matchersOn } from "../../../src/integrations/prometheus/add-matcher.ts";
 import { inView } from "../../../src/integrations/prometheus/in-view.ts";
 import { prometheus } from "../../../src/integrations/prometheus/index.ts";
-import type { Prometheus } from "../../../src/integrations/prometheus/system.ts";
+import type { Prometheus } from "../../../src/integrations/prometheus/port.ts";
 import { openedOn, refused } from "../../contracts/systems.ts";
 import { goodToken } from "../../support/stood-in.ts";
 import { narrowedQueries } from "./queries.ts";

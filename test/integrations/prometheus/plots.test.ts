@@ -6,7 +6,8 @@ import { emptyScope } from "../../../src/core/config/cluster-scope.ts";
 import type { Systems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { metrics } from "../../../src/integrations/prometheus/metrics.ts";
-import { type Prometheus, system } from "../../../src/integrations/prometheus/system.ts";
+import type { Prometheus } from "../../../src/integrations/prometheus/port.ts";
+import { system } from "../../../src/integrations/prometheus/system.ts";
 import { asking, refTo, refusedAs } from "../../commands/make.ts";
 import { portOf, serveStandIn } from "../../support/stood-in.ts";
 

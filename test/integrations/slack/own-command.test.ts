@@ -1,9 +1,9 @@
 // Commands in our sentences stand as people can type them where they read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { commandsIn, sentence } from "../../../src/core/verbs/command-text.ts";
 import { code, message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
+import { commandsIn, sentence } from "../../../src/core/verbs/command-text.ts";
 import { inOwnWords, messageAs, startOfCommands } from "../../../src/integrations/slack/own-command.ts";
 import { fakeSurface } from "../../support/slack-bench.ts";
 

@@ -2,9 +2,9 @@
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, labelsOf } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import type { Content } from "../../../kubernetes/live/made-from.ts";
-import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
 import { attemptOf, type Found, keyOf, remembered, type System, systemLabelOf, timeAt } from "./system.ts";
 
 /** The Backups are read, since a Cluster's `lastSuccessfulBackup` stays empty with plugins. */

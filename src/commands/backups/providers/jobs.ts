@@ -1,7 +1,7 @@
 // Backups by CronJobs and plain Jobs that have the label.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
 import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
 import {
   type Attempt,
   attemptOf,

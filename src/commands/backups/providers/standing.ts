@@ -1,7 +1,7 @@
 // How a system's backups stand against its RPO.
 import { at } from "../../../core/json/json.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
 import type { Attempt, System } from "./system.ts";
 
 export const rpoAnnotation = "countersign.dev/rpo";

@@ -1,9 +1,9 @@
 // Velero: the backups of each Schedule, and a further one.
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
+import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import type { Content } from "../../../kubernetes/live/made-from.ts";
-import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
 import { type Attempt, attemptOf, type Found, keyOf, newestOf, type System, systemLabelOf, timeAt } from "./system.ts";
 
 const scheduleLabel = "velero.io/schedule-name";

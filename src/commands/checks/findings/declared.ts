@@ -1,16 +1,16 @@
 // Finds the manifest that an object was made from: Helm's release, kubectl's annotation, or the bot's last `apply`.
 
 import { isJsonObject, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { readJson } from "../../../core/json/read-json.ts";
 import { fullName, requestAnnotation } from "../../../core/kube/kube.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
-import { readJson } from "../../../core/json/read-json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { comparable } from "../../../kubernetes/drifted.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
-import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
+import type { InCluster } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { scopeIn } from "../../../kubernetes/live/place.ts";
-import type { InCluster } from "../../../kubernetes/live/in-clusters.ts";
+import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
 import { titleOf } from "./mends.ts";
 
 export interface Declared {

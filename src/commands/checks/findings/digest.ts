@@ -1,7 +1,7 @@
 // Sorts what the checks report into new, known, fine and not checked, and says what to remember. Pure.
 import { hash } from "node:crypto";
-import type { Problem, Verdict } from "../../../core/verbs/check.ts";
 import { type CheckMemory, type Remembered, rememberedForMs } from "../../../core/records/check-memory.ts";
+import type { Problem, Verdict } from "../../../core/verbs/check.ts";
 
 export const mostRemembered = 10_000;
 

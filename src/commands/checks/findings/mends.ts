@@ -1,7 +1,8 @@
 // How findings name objects, in sentences and in the commands of their buttons.
-import type { ByHand, Checking, Mend } from "../../../core/verbs/check.ts";
+
 import type { Json } from "../../../core/json/json.ts";
 import { type Locator, typedName } from "../../../core/kube/kube.ts";
+import type { ByHand, Checking, Mend } from "../../../core/verbs/check.ts";
 import { isPastable } from "../../diagnose/pastable.ts";
 
 export function placeText(target: Checking["target"]): string {

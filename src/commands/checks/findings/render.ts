@@ -1,6 +1,7 @@
 // The digest of checks: the counts, the new findings with their buttons, and what was not checked.
-import type { Mend } from "../../../core/verbs/check.ts";
+
 import { type Button, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
+import type { Mend } from "../../../core/verbs/check.ts";
 import { type Digest, type Finding, mostRemembered } from "./digest.ts";
 
 export type Shown = "new" | "known";

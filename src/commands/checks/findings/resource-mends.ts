@@ -1,9 +1,10 @@
 // How to mend a node that is full, and a workload whose requests or limits are missing or too low.
-import type { ByHand, Problem } from "../../../core/verbs/check.ts";
+
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import { quantity } from "../../../kubernetes/quantity.ts";
+import type { ByHand, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { quantity } from "../../../kubernetes/quantity.ts";
 import { byHand, describeMend, isPlain } from "./mends.ts";
 
 export interface Owner {

@@ -1,7 +1,8 @@
 // How to take a weakness out of a binding, a role or a pod template. The risk facts say which part is weak.
-import type { ByHand, Problem } from "../../../core/verbs/check.ts";
+
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
+import type { ByHand, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { byHand, describeMend, isPlain, patchCommand } from "./mends.ts";
 

@@ -1,10 +1,11 @@
 // Backups against their RPO, as `backups` judges them.
-import type { Check, Verdict } from "../../../core/verbs/check.ts";
+
 import { fullName, typedName } from "../../../core/kube/kube.ts";
+import type { Check, Verdict } from "../../../core/verbs/check.ts";
+import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { readCluster } from "../../backups/backups.ts";
 import { ageLine } from "../../backups/providers/render.ts";
 import { type Standing, standingOf } from "../../backups/providers/standing.ts";
-import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { describeMend } from "../findings/mends.ts";
 
 export const backups: Check = {

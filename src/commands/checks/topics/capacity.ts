@@ -1,11 +1,12 @@
 // Nodes against what their pods request and may use, and workloads against their own requests and limits.
-import type { Check, Verdict } from "../../../core/verbs/check.ts";
+
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { Check, Verdict } from "../../../core/verbs/check.ts";
+import { flagsOf, type InCluster, inClusters, inTurns } from "../../../kubernetes/live/in-clusters.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
-import { flagsOf, type InCluster, inClusters, inTurns } from "../../../kubernetes/live/in-clusters.ts";
 import { describeMend, shortName, titleOf } from "../findings/mends.ts";
 import { mendOfNode, missingSettings, nearLimit, ownerOf, type Used } from "../findings/resource-mends.ts";
 

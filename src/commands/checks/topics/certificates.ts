@@ -1,15 +1,15 @@
 // Certificates that clients refuse or soon will. Those of ingresses are judged as `diagnose` judges them.
 
-import type { Check, Problem, Verdict } from "../../../core/verbs/check.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import type { Check, Problem, Verdict } from "../../../core/verbs/check.ts";
+import { type InCluster, inClusters } from "../../../kubernetes/live/in-clusters.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
 import { certificateCauses } from "../../diagnose/causes/certificate.ts";
 import { diagnose } from "../../diagnose/diagnose.ts";
 import { Gathering } from "../../diagnose/gather/gathering.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
 import { type Held, mendOf, problemOf, readHeld } from "../../secrets/values/held.ts";
-import { type InCluster, inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { titleOf } from "../findings/mends.ts";
 
 const atOnce = 4;

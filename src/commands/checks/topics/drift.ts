@@ -1,11 +1,12 @@
 // Objects that differ from the manifest they were made from.
-import type { Check, Mend, Verdict } from "../../../core/verbs/check.ts";
+
 import { listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
+import type { Check, Mend, Verdict } from "../../../core/verbs/check.ts";
 import { driftedFields } from "../../../kubernetes/drifted.ts";
+import { inClusters, inTurns, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { type Declared, declarations } from "../findings/declared.ts";
-import { inClusters, inTurns, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import { describeMend, titleOf } from "../findings/mends.ts";
 
 const replicas = "spec.replicas";

@@ -1,14 +1,15 @@
 // Workloads, pods and nodes that fail, with the cause that `diagnose` finds.
-import type { Check, Mend, Verdict } from "../../../core/verbs/check.ts";
+
 import type { Overview } from "../../../core/ports/clusters.ts";
 import { noSystems } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { keyOf, type Named } from "../../diagnose/named.ts";
-import type { Ranked } from "../../diagnose/rank.ts";
+import type { Check, Mend, Verdict } from "../../../core/verbs/check.ts";
+import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { seeDiagnosis } from "../../cluster/diagnose.ts";
 import { commandOf, typed } from "../../diagnose/gather/command.ts";
 import { asPolicyLets } from "../../diagnose/gather/without-logs.ts";
-import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
+import { keyOf, type Named } from "../../diagnose/named.ts";
+import type { Ranked } from "../../diagnose/rank.ts";
 import { shortName } from "../findings/mends.ts";
 
 export const health: Check = {

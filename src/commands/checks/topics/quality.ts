@@ -1,7 +1,8 @@
 // The gates of datasets, as `quality` judges them.
-import type { Check, Verdict } from "../../../core/verbs/check.ts";
+
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { Check, Verdict } from "../../../core/verbs/check.ts";
 import { findDatasets, type Standing } from "../../../features/quality/model/find.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { shortName } from "../findings/mends.ts";

@@ -1,9 +1,10 @@
 // ResourceQuotas that are nearly used up.
-import type { Check, Problem } from "../../../core/verbs/check.ts";
+
 import { textAt } from "../../../core/json/json.ts";
-import { fullest } from "../../diagnose/unaffected.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
+import type { Check, Problem } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { fullest } from "../../diagnose/unaffected.ts";
 import { byHand, describeMend, patchCommand, shortName } from "../findings/mends.ts";
 
 const fullFrom = 0.9;

@@ -1,7 +1,8 @@
 // Security posture: workloads, roles and bindings with the risk facts that would warn the approvers of a plan.
-import type { Check } from "../../../core/verbs/check.ts";
+
 import { labelsOf } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
+import type { Check } from "../../../core/verbs/check.ts";
 import { inClusters, inTurns, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import { titleOf } from "../findings/mends.ts";
 import { securityMend, type Weaknesses } from "../findings/security-mends.ts";

@@ -1,12 +1,13 @@
 // Lines in the plots of a verb's answer for what changed its target: releases, and requests that were carried out.
-import type { AnyAction } from "../../../core/verbs/action.ts";
+
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Attachment, Message } from "../../../core/messages/message.ts";
-import type { Target } from "../../../core/verbs/params.ts";
-import type { Person } from "../../../core/person.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
+import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { Target } from "../../../core/verbs/params.ts";
 import { firstRevisionOf } from "../../../kubernetes/history.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";

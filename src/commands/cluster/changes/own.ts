@@ -1,12 +1,12 @@
 // What was carried out in a cluster through the bot: requests that wrote something, and that the person may know of.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { changedObjects } from "../../../core/records/plan.ts";
 import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
 import type { ChangesQuery } from "../../../core/ports/recent-changes.ts";
 import type { Requests } from "../../../core/ports/requests.ts";
-import { isRefusal } from "../../../core/refusal.ts";
+import { changedObjects } from "../../../core/records/plan.ts";
 import type { Request, RequestState, StepRecord } from "../../../core/records/request.ts";
+import { isRefusal } from "../../../core/refusal.ts";
 
 /** Of all requests, so many of the newest are looked at. */
 const most = 200;

@@ -1,10 +1,10 @@
 // Where `changes` looks: of a workload at itself and at the ConfigMaps, Secrets and Helm release that it names.
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
-import type { Target } from "../../../core/verbs/params.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Target } from "../../../core/verbs/params.ts";
 import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
 import { clusterFor } from "../../../kubernetes/live/place.ts";
 import { settingsUsedBy } from "../workloads/settings-used.ts";

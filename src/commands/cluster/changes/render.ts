@@ -1,14 +1,22 @@
 // Recent changes for people: a line each, what the bot did once, and what can't be known.
 
+import { askerText, stateOf } from "../../../changes/render/request.ts";
 import { fieldManager } from "../../../core/kube/kube.ts";
-import { bold, code, type Message, message, type Part, type Piece, type Text, time } from "../../../core/messages/message.ts";
-import { durationWord } from "../../../core/verbs/params.ts";
-import type { RecentChange } from "../../../core/ports/recent-changes.ts";
+import {
+  bold,
+  code,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  type Text,
+  time,
+} from "../../../core/messages/message.ts";
+import type { RecentChange, SeenChanges } from "../../../core/ports/recent-changes.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { askerText, stateOf } from "../../../changes/render/request.ts";
-import type { Facts } from "../changes.ts";
-import type { OwnChange } from "./own.ts";
+import { durationWord } from "../../../core/verbs/params.ts";
+import type { Own, OwnChange } from "./own.ts";
 import { deedText } from "./words.ts";
 
 interface Line {
@@ -111,4 +119,15 @@ function notesOf({ since, until, seen, own }: Facts): readonly Text[] {
   if (own.lookedBackTo !== null) notes.push(["Requests from before ", time(own.lookedBackTo), " were not looked at."]);
   notes.push(["Other kinds, such as Services, and the contents of ConfigMaps and Secrets are not watched."]);
   return notes;
+}
+
+export interface Facts {
+  readonly where: string;
+  /** In ms. */
+  readonly since: number;
+  readonly until: number;
+  readonly seen: SeenChanges;
+  readonly own: Own;
+  /** Names need their namespace. */
+  readonly isWide: boolean;
 }

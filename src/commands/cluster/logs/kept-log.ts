@@ -1,12 +1,12 @@
 // What a log system has kept of pods whose log the cluster no longer has.
 
+import { waitingFor } from "../../../core/async/waiting.ts";
 import { viewOf } from "../../../core/config/cluster-scope.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { leftOut } from "../../../core/messages/without-rows.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { waitingFor } from "../../../core/async/waiting.ts";
-import { leftOut } from "../../../core/messages/without-rows.ts";
 import { podsOf } from "../../../kubernetes/pod-names.ts";
 import { clustersOf, logServerFor, whyNoLogs } from "./log-server.ts";
 import { lastly } from "./search-logs.ts";

@@ -3,8 +3,8 @@ import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
 import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
 
 /** How many lines are read where nobody says. */
 export const usualTail = 200;

@@ -1,28 +1,12 @@
 // What a search in logs found: how many and since when, what most lines say, and the newest ones.
 import { course } from "../../../core/messages/course.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
+import { logLevels, type Sought } from "../../../core/ports/log-search.ts";
 import { durationText } from "../../../core/verbs/params.ts";
-import { type LogLine, type LogPattern, logLevels, type Sought } from "../../../core/ports/log-search.ts";
+import type { FoundLogs } from "./found-logs.ts";
 import { burstIn } from "./log-plot.ts";
 import { riseIn } from "./log-rise.ts";
 import { plainLine } from "./log-text.ts";
-
-export interface FoundLogs {
-  /** The newest first. */
-  readonly lines: readonly LogLine[];
-  /** One count for each minute; null: it did not count them. */
-  readonly perMinute: readonly number[] | null;
-  readonly patterns: readonly LogPattern[];
-  /** Of how many lines the patterns are, where not of all. */
-  readonly patternsOf: number | null;
-  readonly warnings: readonly string[];
-  readonly sought: Sought;
-  /** For people: "production:shop/checkout". */
-  readonly where: string;
-  readonly server: string;
-  /** IANA zone of the reader. */
-  readonly zone: string;
-}
 
 const minuteMs = 60_000;
 const dayMs = 24 * 60 * minuteMs;

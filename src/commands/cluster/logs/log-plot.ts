@@ -1,6 +1,6 @@
 // A burst of lines, as a plot beside the answer.
 import type { Attachment } from "../../../core/messages/message.ts";
-import type { FoundLogs } from "./log-answer.ts";
+import type { FoundLogs } from "./found-logs.ts";
 import { riseIn } from "./log-rise.ts";
 
 const minuteMs = 60_000;

@@ -1,9 +1,9 @@
 // Lines of logs as people read them in a chat: on one line, without colours, and cut where they are very long.
 
+import { mapInSlices } from "../../../core/async/turns.ts";
 import type { LogPattern } from "../../../core/ports/log-search.ts";
 import { redactedStart } from "../../../core/secrets/redacted-start.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { mapInSlices } from "../../../core/async/turns.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 
 const charsMost = 300;

@@ -1,7 +1,7 @@
 // What is asked of a log system for one answer: lines, counts and patterns at once.
 import type { LogSearch, Sought } from "../../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import type { FoundLogs } from "./log-answer.ts";
+import type { FoundLogs } from "./found-logs.ts";
 import { patternsIn } from "./log-text.ts";
 
 /** What a phone shows without much scrolling. */

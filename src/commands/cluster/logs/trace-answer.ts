@@ -10,8 +10,8 @@ import {
   type Span,
   time,
 } from "../../../core/messages/message.ts";
-import { durationText } from "../../../core/verbs/params.ts";
 import type { FoundTrace, FoundTraces, SoughtTraces } from "../../../core/ports/trace-search.ts";
+import { durationText } from "../../../core/verbs/params.ts";
 
 interface Shown extends FoundTraces {
   readonly sought: SoughtTraces;

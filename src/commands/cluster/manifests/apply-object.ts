@@ -1,4 +1,6 @@
 // One manifest document against the live object: what would be sent, who owns the fields, whether anything changes.
+
+import { applyPatch } from "../../../changes/drafts/change.ts";
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import {
@@ -10,16 +12,15 @@ import {
   type ObjectRef,
   pathOf,
 } from "../../../core/kube/kube.ts";
-import type { ObjectChange } from "../../../core/records/plan.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
+import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { type FieldConflict, isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
 import { withoutFields } from "../../../kubernetes/field-path.ts";
+import { neighboursIn, noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { meaningOf, sameMeaning } from "../../../kubernetes/normalise.ts";
 import type { Neighbours } from "../../../kubernetes/ownership.ts";
-import { applyPatch } from "../../../changes/drafts/change.ts";
-import { neighboursIn, noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 
 export interface Prepared {
   readonly index: number;

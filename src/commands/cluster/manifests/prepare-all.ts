@@ -1,8 +1,9 @@
 // All documents of a manifest against the cluster, several at a time; everything that is wrong is told at once, with its lines.
+
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { type ApplyOptions, type Conflicting, type Prepared, prepareDocument } from "./apply-object.ts";
 import { conflictRefusal } from "./conflicts.ts";
 

@@ -1,9 +1,9 @@
 // Evictions as changes of a plan, and what approvers must know of them.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
-import type { ObjectChange } from "../../../core/records/plan.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
+import type { ObjectChange } from "../../../core/records/object-change.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
 import { placed } from "./pods-on-node.ts";

@@ -1,10 +1,10 @@
 // Where pods can go that a node no longer takes.
 import { textAt } from "../../../core/json/json.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import type { RiskFact } from "../../../core/policy/risk.ts";
-import { takesPods } from "../../../kubernetes/nodes.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { takesPods } from "../../../kubernetes/nodes.ts";
 
 /** How many other nodes take new pods. */
 export async function othersThatTakePods(cluster: Cluster, { ref }: Live): Promise<number | Refusal> {

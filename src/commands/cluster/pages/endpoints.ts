@@ -1,25 +1,10 @@
 // Which addresses answer for a service: EndpointSlices, and the older Endpoints.
-import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
-import { counted, type Found, fieldsPart } from "./related.ts";
-
-export interface Endpoint {
-  readonly address: string;
-  readonly isReady: boolean;
-  readonly pod: string;
-  readonly node: string;
-}
-
-/** In a slice, no word about readiness means ready (discovery.k8s.io/v1, EndpointConditions). */
-export function endpointsIn(slice: KubeObject): readonly Endpoint[] {
-  return listAt(slice, "endpoints").map((one) => ({
-    address: textAt(one, "addresses", 0),
-    isReady: at(one, "conditions", "ready") !== false,
-    pod: textAt(one, "targetRef", "name"),
-    node: textAt(one, "nodeName"),
-  }));
-}
+import { counted } from "../../../core/text/plural.ts";
+import { type Endpoint, endpointsIn } from "../../../kubernetes/endpoints.ts";
+import { type Found, fieldsPart } from "./related.ts";
 
 function ofSubsets(endpoints: KubeObject): readonly Endpoint[] {
   return listAt(endpoints, "subsets").flatMap((subset) =>

@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part, Text } from "../../../core/messages/message.ts";
 import type { Cluster, ListQuery } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 
 export type Found = readonly KubeObject[] | null;
 
@@ -31,10 +32,6 @@ export function fieldsPart(fields: readonly (readonly [label: string, value: str
 }
 
 export const nameOf = (object: KubeObject): string => textAt(object, "metadata", "name");
-
-export function counted(count: number, one: string): string {
-  return `${count} ${one}${count === 1 ? "" : "s"}`;
-}
 
 /** `app=db (3 pods)` */
 export function podsText(selector: string, pods: Found): string {

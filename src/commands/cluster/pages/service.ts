@@ -3,8 +3,9 @@ import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/js
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
+import { endpointsIn } from "../../../kubernetes/endpoints.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
-import { endpointRows, endpointsIn, readyOf } from "./endpoints.ts";
+import { endpointRows, readyOf } from "./endpoints.ts";
 import { type Found, fieldsPart, nameOf, podsText, related } from "./related.ts";
 
 export async function servicePage(cluster: Cluster, service: KubeObject): Promise<readonly Part[]> {

@@ -1,8 +1,9 @@
 // What of the bot itself does not work, said beside what somebody asked: nothing while all is well.
-import { sentence } from "../../../core/verbs/command-text.ts";
+
 import { bold, type Message, message, type Part, time } from "../../../core/messages/message.ts";
 import { partList } from "../../../core/parts.ts";
 import type { PartHealth } from "../../../core/ports/health.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
 
 /** The very message that came in while all is well. */
 export function withAway(answer: Message, parts: readonly PartHealth[]): Message {

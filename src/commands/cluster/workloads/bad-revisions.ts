@@ -2,17 +2,17 @@
 
 import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import { objectChanges } from "../../../core/records/plan.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
+import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isControlledBy, numbersOf, type Revision, withoutHash } from "../../../kubernetes/history.ts";
-import { sameMeaning } from "../../../kubernetes/normalise.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import { sameMeaning } from "../../../kubernetes/normalise.ts";
 
 /** Oldest first, each with its `problem` if it has one. */
 export async function listMarkedRevisions(

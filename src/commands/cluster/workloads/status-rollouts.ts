@@ -1,9 +1,10 @@
 // Corrects an overview for Deployments whose pods a Rollout runs. The watch caches hold no Rollouts, so these are read on demand.
+
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { numberAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadHealth, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { rolloutState, standingWords } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";

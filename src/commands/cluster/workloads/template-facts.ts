@@ -1,8 +1,8 @@
 // Who else has a word when only a workload's pod template changes.
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import { observationsOf, type Workload } from "../../../kubernetes/live/neighbours.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 
 /** Of a change that neither replaces a pod nor stands in any manifest: a disruption budget and kubectl have no word in it. */
 export function factsOfPause(live: Workload): Pick<Draft, "risks" | "observations" | "notes"> {

@@ -1,6 +1,7 @@
 // Spark applications that fail or do not start. src/diagnosis/spark/ tells which cause it is.
-import { textAt } from "../../../core/json/json.ts";
+
 import { kept } from "../../../core/async/kept.ts";
+import { textAt } from "../../../core/json/json.ts";
 import { isSuspended, scheduleOf } from "../../../kubernetes/spark/application.ts";
 import { namedIn } from "../among-pods.ts";
 import { brief } from "../brief.ts";

@@ -1,11 +1,11 @@
 // Containers that wait at their CPU limit. Many healthy ones do, so it is a cause only where something is slow with it.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Signalled } from "../../../core/ports/signals.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
 import { isWanted } from "../among-pods.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
-import type { Signalled } from "../facts.ts";
 import type { Finding, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { lastSeen, type World } from "../world.ts";

@@ -1,19 +1,19 @@
 // The facts about a target, as whoever asks may read them.
 
-import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
-import type { Target } from "../../../core/verbs/params.ts";
+import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Cluster, Overview, OverviewScope, TroubledPod } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { isTrue } from "../conditions.ts";
-import { isArgoRollout, isUnready } from "../custom.ts";
-import type { Facts } from "../facts.ts";
+import type { Target } from "../../../core/verbs/params.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import { gone, type Live } from "../../../kubernetes/live/live.ts";
 import { hasOwnPods, isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
+import { isTrue } from "../conditions.ts";
+import { isArgoRollout, isUnready } from "../custom.ts";
+import type { Facts } from "../facts.ts";
 import { type FactKind, Gathering, isFactKind } from "./gathering.ts";
 import { degradedRollouts, warnedAbout } from "./of-custom.ts";
 import { aroundPods } from "./of-pods.ts";

@@ -2,9 +2,9 @@
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { settingsUsedBy } from "../../cluster/workloads/settings-used.ts";
 import type { UsedChange } from "../facts.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
-import { settingsUsedBy } from "../../cluster/workloads/settings-used.ts";
 import type { Read } from "./collect.ts";
 
 /** It is kept in memory: only what the person may list may have to be asked for. */

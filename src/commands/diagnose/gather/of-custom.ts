@@ -1,8 +1,8 @@
 // Custom resources in a namespace or a cluster. Listing every kind would take hundreds of calls, so warnings point to them.
 import { textAt } from "../../../core/json/json.ts";
+import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isCustomApi, isUnready } from "../custom.ts";
 import { keyOf } from "../named.ts";
-import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { type Gathering, isFactKind } from "./gathering.ts";
 import { aroundPods } from "./of-pods.ts";
 import { podsOf } from "./pods-of.ts";

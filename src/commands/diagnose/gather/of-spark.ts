@@ -1,10 +1,10 @@
 // Spark applications in what was asked about, with the pods, events and driver logs of those that may be in trouble.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { appLabel, driverOf, hasFailed, newestFirst, scheduleOf } from "../../../kubernetes/spark/application.ts";
 import { type Named, nameOf } from "../named.ts";
 import { sparkContainer } from "../spark/exits.ts";
 import { isUnsettled } from "../spark/runs.ts";
-import { appLabel, driverOf, hasFailed, newestFirst, scheduleOf } from "../../../kubernetes/spark/application.ts";
 import type { Gathering } from "./gathering.ts";
 import { aroundPods } from "./of-pods.ts";
 

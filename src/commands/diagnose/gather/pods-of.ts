@@ -1,10 +1,10 @@
 // The pods that tell whether an object is well: a workload's own, those behind a service or an ingress, on a node, or that use a setting.
 import { at, isJsonObject, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import { type NeededKind, needsOf } from "../needs.ts";
 import { backendsOf } from "../world.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** With the ReplicaSets between; a pod is its own. */

@@ -1,11 +1,11 @@
 // What the facts point to is read only then: most diagnoses need none of it.
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
 import { failedWebhook, serviceIn } from "../causes/webhook-fails.ts";
 import { conditionIn } from "../conditions.ts";
 import { unresolved } from "../logged.ts";
 import { type Named, nameOf } from "../named.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
 import { followUp } from "./follow-up.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
 import { helmReleases } from "./of-helm.ts";

@@ -1,9 +1,10 @@
 // Whom a policy rule denies `logs`, a diagnosis does not show them either.
-import type { Target } from "../../../core/verbs/params.ts";
+
 import type { Person } from "../../../core/person.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import type { Target } from "../../../core/verbs/params.ts";
 
 /** The same clusters, without logs where a rule denies them for any of the target. */
 export async function asPolicyLets(

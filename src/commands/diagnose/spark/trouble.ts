@@ -3,7 +3,14 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { errorOf, executorsOf, exitWords, hasFailed, runSpecOf, stateOf } from "../../../kubernetes/spark/application.ts";
+import {
+  errorOf,
+  executorsOf,
+  exitWords,
+  hasFailed,
+  runSpecOf,
+  stateOf,
+} from "../../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
 import { brief } from "../brief.ts";
 import { containersOf } from "../containers.ts";

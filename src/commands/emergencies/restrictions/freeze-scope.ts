@@ -1,9 +1,10 @@
 // What a freeze is about, from the words that were typed: places first, then kinds and verbs.
-import type { FreezeScope } from "../../../core/records/freezes.ts";
-import { nearest } from "../../../core/text/nearest.ts";
+
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Catalogue } from "../../../core/ports/requests.ts";
+import type { FreezeScope } from "../../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { nearest } from "../../../core/text/nearest.ts";
 
 export interface ScopeWords {
   readonly places: readonly string[];

@@ -1,8 +1,10 @@
 // When a freeze ends and what it is about, from how people say it: “production for 2h”, “--until 18:00”.
-import type { Said, Typed } from "../../../core/verbs/action.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
+
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../../core/refusal.ts";
 import { momentOf, zonedAt } from "../../../core/time/zone.ts";
+import type { Said } from "../../../core/verbs/action.ts";
+import type { Typed } from "../../../core/verbs/context.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
 
 /** Nobody says when at 03:00: long enough to think, short enough not to be forgotten. */
 const usuallyMs = 4 * 3_600_000;

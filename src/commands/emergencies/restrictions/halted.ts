@@ -1,8 +1,9 @@
 // What `halt` and `unhalt` share: the word `agents`, and which halts hold.
-import type { Halt } from "../../../core/records/halt.ts";
-import { optionalWordOf, type Param } from "../../../core/verbs/params.ts";
+
 import type { Ports } from "../../../core/ports/index.ts";
+import type { Halt } from "../../../core/records/halt.ts";
 import { refuse } from "../../../core/refusal.ts";
+import { optionalWordOf, type Param } from "../../../core/verbs/params.ts";
 
 /** Only as the one word before `because`: whoever types `halt agents are looping` may mean everything. */
 export function onlyAgents(summary: string): Param<"agents" | undefined> {

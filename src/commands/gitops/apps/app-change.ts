@@ -1,14 +1,16 @@
 // What the verbs that change an app share: its parameter, the rights, the call and the suspension.
 
-import type { AccessRule } from "../../../core/verbs/action.ts";
-import { appKinds, appResources } from "../../../core/kube/app.ts";
+import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { appKinds, appResources } from "../../../core/kube/app.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
-import { durationText, readDuration, target } from "../../../core/verbs/params.ts";
-import type { Invocation, ObjectChange } from "../../../core/records/plan.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { ObjectChange } from "../../../core/records/object-change.ts";
+import type { Invocation } from "../../../core/records/plan.ts";
 import type { PlannedEnd } from "../../../core/records/timed.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import { durationText, readDuration, target } from "../../../core/verbs/params.ts";
 import { appTitle, isArgo, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { controllerOf } from "../../../kubernetes/gitops/claims.ts";
 import {
@@ -18,10 +20,9 @@ import {
   destinationWords,
   formatChildren,
 } from "../../../kubernetes/gitops/deployed.ts";
-import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
-import { readChildren } from "./children.ts";
 import { readIfPossible, sourceWords } from "../../../kubernetes/live/owners.ts";
+import { readChildren } from "./children.ts";
 
 export const appParam = target({
   kinds: appResources,

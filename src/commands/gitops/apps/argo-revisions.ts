@@ -1,13 +1,13 @@
 // What the history of an Argo CD application says about the revision that a sync goes to.
 
-import type { Asking } from "../../../core/verbs/action.ts";
+import { badRevisionRisks } from "../../../changes/drafts/bad-revision.ts";
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Draft } from "../../../core/records/plan.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
+import type { Draft } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { badRevisionRisks } from "../../../changes/drafts/bad-revision.ts";
 import type { App } from "./app-change.ts";
 import { syncedRevisions } from "./argo-sync.ts";
 

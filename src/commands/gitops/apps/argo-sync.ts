@@ -1,15 +1,15 @@
 // The sync of an Argo CD application. A patch skips the checks of Argo CD's own server, so they are repeated here.
 
-import type { Asking } from "../../../core/verbs/action.ts";
+import { draft } from "../../../changes/drafts/change.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { exactName, fullName, requestAnnotation } from "../../../core/kube/kube.ts";
-import { durationText } from "../../../core/verbs/params.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import { durationText } from "../../../core/verbs/params.ts";
 import { appTitle, isSyncing, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { deployedBy, destinationWords } from "../../../kubernetes/gitops/deployed.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
-import { draft } from "../../../changes/drafts/change.ts";
 import {
   type App,
   appPatch,

@@ -1,7 +1,8 @@
 // Reads the apps that an app deploys, to any depth, with the person's own rights.
+
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { type ChildName, type Children, childrenOf, isRemote } from "../../../kubernetes/gitops/deployed.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { readIfPossible } from "../../../kubernetes/live/owners.ts";

@@ -1,9 +1,17 @@
 // Apps as people read them: a list with the worst first, and the facts of one.
 
-import { type AppRow, appStates } from "../../../core/kube/app.ts";
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import { type AppRow, appStates } from "../../../core/kube/app.ts";
 import { fullName, type Locator } from "../../../core/kube/kube.ts";
-import { type Button, bold, type Message, message, type Part, type Piece, time } from "../../../core/messages/message.ts";
+import {
+  type Button,
+  bold,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  time,
+} from "../../../core/messages/message.ts";
 import {
   appRow,
   appTitle,

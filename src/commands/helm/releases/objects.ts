@@ -1,10 +1,10 @@
 // What Helm would do to each object of a release, judged by the live objects.
 
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Call, fullName, type KubeObject, labelsOf, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
-import type { PreviewedChange } from "../../../core/records/plan.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { locate } from "../../cluster/manifests/apply-object.ts";
 import type { FoundRelease } from "./release.ts";

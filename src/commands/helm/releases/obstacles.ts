@@ -1,8 +1,8 @@
 // Why the bot leaves a release alone: somebody is changing it, or Flux owns it.
 
-import { isPending } from "../../../core/records/helm.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import type { ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";
+import { isPending } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type FoundRelease, revisionOf } from "./release.ts";
 

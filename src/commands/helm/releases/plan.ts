@@ -1,15 +1,17 @@
 // Plans one run of Helm: what it touches, whether the person may, and how the result is read back.
-import type { AccessRule } from "../../../core/verbs/action.ts";
-import { type ReleaseChange, revisionAfter } from "../../../core/records/helm.ts";
-import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
-import type { Draft, Goal, PreviewedChange, Undo } from "../../../core/records/plan.ts";
-import type { ReleaseContent } from "../../../core/ports/helm.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { RiskFact } from "../../../core/policy/risk.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
-import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+
 import { draft } from "../../../changes/drafts/change.ts";
+import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import type { ReleaseContent } from "../../../core/ports/helm.ts";
+import { type ReleaseChange, revisionAfter } from "../../../core/records/helm.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
+import type { Draft, Goal, Undo } from "../../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { changeOf, refOf, type Touched, touchedBy } from "./objects.ts";
 import { whyFlux, whyPending } from "./obstacles.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";

@@ -1,12 +1,12 @@
 // What the verbs that read releases share: the policy's word on Secrets, and text that may be long.
 
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { type Message, message, type Part } from "../../../core/messages/message.ts";
-import type { Target } from "../../../core/verbs/params.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import type { Target } from "../../../core/verbs/params.ts";
 import { clusterFor, scopeIn } from "../../../kubernetes/live/place.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
 

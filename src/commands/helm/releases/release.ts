@@ -1,12 +1,12 @@
 // Finds the release that a command names, and its revisions.
 
-import { releaseSecretName, releaseWords } from "../../../core/records/helm.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
+import { releaseSecretName, releaseWords } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/place.ts";
 
 /** Both go into a label selector, a path and Helm's arguments. */

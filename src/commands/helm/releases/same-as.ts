@@ -1,11 +1,11 @@
 // The verbs whose rules also hold for a change of a release, so that Helm is no easier way to the same result.
 
 import { placesOfChange } from "../../../changes/object-places.ts";
-import type { ReleaseChange, SameAs } from "../../../core/records/helm.ts";
 import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { exactName } from "../../../core/kube/kube.ts";
-import type { PreviewedChange } from "../../../core/records/plan.ts";
 import type { Place } from "../../../core/policy/policy.ts";
+import type { ReleaseChange, SameAs } from "../../../core/records/helm.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import type { Touched } from "./objects.ts";
 

@@ -1,6 +1,7 @@
 // Reads `--set a.b=1,c=text` and `--set-string` as Helm does, without its lists and escapes.
-import type { SetValues } from "../../../core/records/helm.ts";
+
 import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
+import type { SetValues } from "../../../core/records/helm.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { redact } from "../../../core/secrets/secrets.ts";

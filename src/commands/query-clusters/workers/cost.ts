@@ -1,6 +1,7 @@
 // What the pods of a workload cost, by what each of them requests.
-import { type Json, type JsonObject, listAt, mapAt } from "../../../core/json/json.ts";
+
 import { type Cost, costOfPods, type Prices, type Requested } from "../../../core/config/prices.ts";
+import { type Json, type JsonObject, listAt, mapAt } from "../../../core/json/json.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 
 const gpuResources = ["nvidia.com/gpu", "amd.com/gpu"];

@@ -1,10 +1,12 @@
 // The engine behind a workload, and its load as far as this person may know it.
+
+import { waitingFor } from "../../../core/async/waiting.ts";
 import { type Locator, resourceName } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
-import type { EngineServer, Load } from "../../../core/ports/query-engine.ts";
+import type { Load } from "../../../core/ports/query-engine.ts";
 import type { PolicyView } from "../../../core/ports/requests.ts";
+import type { EngineServer } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { waitingFor } from "../../../core/async/waiting.ts";
 
 /** A sentence where the load is not known. */
 export type Seen = Load | string;

@@ -1,14 +1,16 @@
 // Query clusters as people read them: the verdict first, then size, load and cost, then the button that helps.
+
+import { saidText } from "../../../changes/render/request.ts";
+import type { Prices } from "../../../core/config/prices.ts";
 import { numberAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import { type Button, bold, type Icon, type Message, message, type Piece } from "../../../core/messages/message.ts";
-import { durationText } from "../../../core/verbs/params.ts";
-import type { EngineServer, Load } from "../../../core/ports/query-engine.ts";
-import type { Prices } from "../../../core/config/prices.ts";
+import type { Load } from "../../../core/ports/query-engine.ts";
+import type { EngineServer } from "../../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { counted } from "../../cluster/pages/related.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { durationText } from "../../../core/verbs/params.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { saidText } from "../../../changes/render/request.ts";
 import { costOf, requestedByPod } from "./cost.ts";
 import type { Seen } from "./engine.ts";
 import { type Size, type Verdict, verdictOn } from "./verdict.ts";

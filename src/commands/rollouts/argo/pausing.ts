@@ -1,11 +1,12 @@
 // `pause` and `resume` of a Rollout.
-import type { Asking } from "../../../core/verbs/action.ts";
+
+import { goalOf, whyNotAsApproved } from "../../../changes/drafts/argo-rollout.ts";
+import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { goalOf, whyNotAsApproved } from "../../../changes/drafts/argo-rollout.ts";
 
 /** Stopping is right at any step of any revision. */
 export function pauseRollout(live: Live, usual: Draft): Draft {

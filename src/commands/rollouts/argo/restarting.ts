@@ -1,10 +1,11 @@
 // `restart` of a Rollout. A changed template would start a release; `restartAt` only has the older pods evicted.
+
+import { goalOf } from "../../../changes/drafts/argo-rollout.ts";
+import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { goalOf } from "../../../changes/drafts/argo-rollout.ts";
 
 export const restartAtOf = ({ object }: Live): string => textAt(object, "spec", "restartAt");
 

@@ -1,7 +1,8 @@
 // Refuses a command on a Deployment whose pods a Rollout runs, and gives the command for that Rollout.
-import { orCommands } from "../../../core/verbs/command-text.ts";
+
 import { typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { orCommands } from "../../../core/verbs/command-text.ts";
 import { rolloutState, standingWords } from "../../../kubernetes/argo-rollout.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
 

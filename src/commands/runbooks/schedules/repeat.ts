@@ -1,43 +1,27 @@
 // What `schedule` and `reschedule` share: when, for how long, and the plan.
 
-import type { Asking } from "../../../core/verbs/action.ts";
+import { draft } from "../../../changes/drafts/change.ts";
+import { readTiming, withNearestZones } from "../../../core/cron/read-timing.ts";
+import { isDayOf, nextTime } from "../../../core/cron/times.ts";
 import type { RequestId } from "../../../core/ids.ts";
-import { flag, flagOf, readDuration } from "../../../core/verbs/params.ts";
-import type { Draft } from "../../../core/records/plan.ts";
 import type { Calendar } from "../../../core/policy/policy.ts";
-import type { Procedures, Rehearsed } from "../../../core/ports/procedures.ts";
+import type { Draft } from "../../../core/records/plan.ts";
 import type { Repeat } from "../../../core/records/procedure.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
-import { readTiming, withNearestZones } from "../../../core/cron/read-timing.ts";
-import { isDayOf, nextTime } from "../../../core/cron/times.ts";
-import { draft } from "../../../changes/drafts/change.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
+import type { Procedures, Rehearsed } from "../../../features/runbooks/model/port.ts";
+import { longestDays, usualDays } from "./flags.ts";
 import { stillScheduled, type Wanted, wholeSchedule } from "./whole-schedule.ts";
 
 const dayMs = 86_400_000;
-const longestDays = 90;
-const usualDays = 30;
 
 export const whenWords = {
   usage: "WHEN",
   summary: "such as weekdays at 01:30 Europe/Berlin until 06:00, or a cron expression",
 };
-
-export const repeatFlags = {
-  ends: flag({
-    usage: "END",
-    summary: `its last day, or a duration: at most ${longestDays}d, by default ${usualDays}d`,
-  }),
-  missed: flagOf({ usage: "skip|catch-up", summary: "what it does after an outage; by default skip" }, readMissed),
-  except: flag({ usage: "CALENDAR", summary: "a calendar of the policy, on whose days it does not act" }),
-};
-
-function readMissed(text: string): Repeat["missed"] | Refusal {
-  const word = text.toLowerCase();
-  if (word === "skip" || word === "catch-up") return word;
-  return refuse("bad-argument", `--missed must be skip or catch-up, not “${text}”.`, "Usage: `/ops help schedule`");
-}
 
 export async function rehearsedRepeat(
   procedures: Procedures,

@@ -1,10 +1,10 @@
 // The commands that a schedule's refusals suggest: the schedule that was typed, with what was wrong put right.
 
-import type { ArgsOf } from "../../../core/verbs/params.ts";
+import type { Schedule } from "../../../core/records/run.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
-import type { Schedule } from "../../../core/records/run.ts";
-import type { repeatFlags } from "./repeat.ts";
+import type { ArgsOf } from "../../../core/verbs/params.ts";
+import type { repeatFlags } from "./flags.ts";
 
 /** `before`: the schedule that it replaces, of which all stays that is not said again. */
 export type Wanted = ArgsOf<typeof repeatFlags> & {

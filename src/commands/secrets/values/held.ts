@@ -1,7 +1,8 @@
 // The certificates of a cluster, cert-manager's and plain ones, and what is wrong with each.
-import type { Mend, Problem } from "../../../core/verbs/check.ts";
+
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { Mend, Problem } from "../../../core/verbs/check.ts";
 import {
   certificateKind,
   conditionWords,

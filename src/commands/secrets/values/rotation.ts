@@ -1,15 +1,16 @@
 // The steps that rotate one Secret, from the objects of its namespace. Pure.
+
+import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
+import { heldBack } from "../../../changes/drafts/rollout.ts";
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import type { TypedStep } from "../../../core/ports/procedures.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { TypedStep } from "../../../features/runbooks/model/port.ts";
 import { certificateKind } from "../../../kubernetes/cert-manager.ts";
 import { externalSecretKind, secretNameOf } from "../../../kubernetes/external-secrets.ts";
-import { heldBack } from "../../../changes/drafts/rollout.ts";
-import { workloads } from "../../cluster/workloads/workloads.ts";
-import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import { workloads } from "../../cluster/workloads/workloads.ts";
 import { usesSecret } from "./users.ts";
 
 export const kindsAround = [externalSecretKind, certificateKind, ...workloads];

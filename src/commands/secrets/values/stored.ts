@@ -4,10 +4,10 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { age } from "../../../kubernetes/age.ts";
 import { statusTime } from "../../../kubernetes/cert-manager.ts";
 import { externalSecretKind, isSynced, secretNameOf, syncProblem } from "../../../kubernetes/external-secrets.ts";
-import { createdAt } from "../../../kubernetes/writers.ts";
 import { type Reading, readable } from "../../../kubernetes/live/in-clusters.ts";
-import { shortName } from "../../checks/findings/mends.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { createdAt } from "../../../kubernetes/writers.ts";
+import { shortName } from "../../checks/findings/mends.ts";
 import type { Survey } from "./survey.ts";
 import { writtenAt } from "./users.ts";
 

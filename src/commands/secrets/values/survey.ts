@@ -1,8 +1,8 @@
 // Reads each cluster of a target, and says what could not be read.
 import type { Part } from "../../../core/messages/message.ts";
-import { clusterIn, type Target } from "../../../core/verbs/params.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { clusterIn, type Target } from "../../../core/verbs/params.ts";
 import type { Reading } from "../../../kubernetes/live/in-clusters.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 import { scopeIn } from "../../../kubernetes/live/place.ts";

@@ -1,11 +1,14 @@
 // What the plans of all verbs on Spark share: their rights, their goal, and the older verbs that do the same.
-import type { AccessRule } from "../../../core/verbs/action.ts";
+
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { exactName, fullName, type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import type { Draft, Goal, Invocation } from "../../../core/records/plan.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
+import type { Draft, Goal, Invocation } from "../../../core/records/plan.ts";
+import type { AccessRule } from "../../../core/verbs/action.ts";
 import { type SparkExpected, sparkJudge } from "../../../kubernetes/judges/spark.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import {
   hasEnded,
@@ -17,8 +20,6 @@ import {
   submissionOf,
 } from "../../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
-import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
 
 export const onApplications = (...verbs: readonly string[]): AccessRule => ({
   group: sparkGroup,

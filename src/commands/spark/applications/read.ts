@@ -1,12 +1,12 @@
 // An application or a schedule with its runs, as the person may read them.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import { target } from "../../../core/verbs/params.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { applications, isSchedule, newestFirst, schedules } from "../../../kubernetes/spark/application.ts";
+import { target } from "../../../core/verbs/params.ts";
 import { listerOf } from "../../../kubernetes/live/list.ts";
 import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
+import { applications, isSchedule, newestFirst, schedules } from "../../../kubernetes/spark/application.ts";
 
 export const sparkTarget = target({
   kinds: [applications, schedules],

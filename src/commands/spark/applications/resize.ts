@@ -1,7 +1,7 @@
 // The flags of a re-run, as a change of the run's spec.
 import { at, isJsonObject, type JsonObject } from "../../../core/json/json.ts";
-import { type ArgsOf, flagOf, wholeNumber, withExample } from "../../../core/verbs/params.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { type ArgsOf, flagOf, wholeNumber, withExample } from "../../../core/verbs/params.ts";
 import { type Role, roles } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount, sparkMiB } from "../../../kubernetes/spark/memory.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";

@@ -2,7 +2,6 @@
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Button, Icon, Part } from "../../../core/messages/message.ts";
-import { momentAt } from "../../diagnose/times.ts";
 import {
   executorsOf,
   hasEnded,
@@ -11,6 +10,7 @@ import {
   isSuspended,
   stateOf,
 } from "../../../kubernetes/spark/application.ts";
+import { momentAt } from "../../diagnose/times.ts";
 
 /** As kubectl shows it, and what is asked for but not so yet. */
 export function shownState(object: JsonObject): string {

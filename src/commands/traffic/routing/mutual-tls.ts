@@ -1,8 +1,8 @@
 // What Istio's configuration says about mutual TLS in a namespace. The narrowest policy wins, and among equals the oldest.
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
 import type { Listed } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
 
 /** Istio's default. A policy there holds for the whole mesh. */
 export const rootNamespace = "istio-system";

@@ -1,11 +1,12 @@
 // What `switch` and `canary` share: one patch, which the policy also decides as `apply`.
+
+import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { ownershipFacts } from "../../../kubernetes/ownership.ts";
-import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 
 export function routingChange(live: Live, body: Json): Pick<Draft, "changes" | "risks" | "alsoDecidedAs"> {
   const { object, ref } = live;

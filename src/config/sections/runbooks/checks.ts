@@ -1,10 +1,11 @@
 // What is wrong between a runbook's steps, and between runbooks and the rest of the configuration.
-import type { AnyAction } from "../../../core/verbs/action.ts";
+
 import type { Config } from "../../../core/config/config.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import type { Runbook, RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import { placeholdersIn } from "../../../core/runbooks/fill.ts";
+import type { Runbook, RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
 import { within } from "../../checks.ts";
 import type { Path, Problem } from "../../problem.ts";
 import { unknown, unlessKnown } from "../../suggestion.ts";

@@ -1,6 +1,7 @@
 // The Kubernetes objects that steps hold: what is wrong in them whatever the cluster.
-import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+
 import * as s from "../../../core/config/settings.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { within } from "../../checks.ts";
 
 export const anyMap = s.kind<JsonObject>({ type: "object" });

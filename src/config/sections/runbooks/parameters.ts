@@ -1,9 +1,10 @@
 // A runbook's `parameters`: a JSON Schema for each.
-import { type Json, mapAt } from "../../../core/json/json.ts";
-import type { Parameter, ParameterValue } from "../../../core/runbooks/runbook.ts";
+
 import * as s from "../../../core/config/settings.ts";
+import { type Json, mapAt } from "../../../core/json/json.ts";
 import { templateWords } from "../../../core/runbooks/fill.ts";
 import { whyNoPattern, whyWrong } from "../../../core/runbooks/parameter.ts";
+import type { Parameter, ParameterValue } from "../../../core/runbooks/runbook.ts";
 import { within } from "../../checks.ts";
 import { shown } from "../../problem.ts";
 

@@ -1,9 +1,10 @@
 // `runbooks` and `schedules`: the team's own procedures, and as whom the bot repeats work.
+
+import * as s from "../../../core/config/settings.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
-import type { Runbook } from "../../../core/runbooks/runbook.ts";
-import * as s from "../../../core/config/settings.ts";
 import { normalised } from "../../../core/runbooks/fill.ts";
+import type { Runbook } from "../../../core/runbooks/runbook.ts";
 import { ownNames, unlessText } from "../../checks.ts";
 import { name } from "../../kinds.ts";
 import { parameters, parametersOf } from "./parameters.ts";

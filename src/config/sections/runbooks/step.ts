@@ -1,11 +1,11 @@
 // One step of a runbook: its task, its undo and its deadline.
 
-import { at, isJsonObject, type Json, numberAt } from "../../../core/json/json.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
-import { datasetPattern } from "../../../core/records/quality.ts";
-import { type RiskKind, riskKinds } from "../../../core/policy/risk.ts";
-import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import * as s from "../../../core/config/settings.ts";
+import { at, isJsonObject, type Json, numberAt } from "../../../core/json/json.ts";
+import { type RiskKind, riskKinds } from "../../../core/policy/risk.ts";
+import { datasetPattern } from "../../../core/records/quality.ts";
+import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
 import { exactlyOne, keysIn, unlessText } from "../../checks.ts";
 import { groups, name } from "../../kinds.ts";
 import { unlessKnown } from "../../suggestion.ts";

@@ -1,10 +1,10 @@
 // Finds the grants and standing bindings that an access review is about.
 
-import { type Grant, grantLabel } from "../../../core/records/access.ts";
-import type { CampaignItem, CampaignTerms } from "../../../core/records/campaign.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
+import { type Grant, grantLabel } from "../../../core/records/access.ts";
+import type { CampaignItem, CampaignTerms } from "../../../core/records/campaign.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { type ClusterReader, readAcross, targetsAcross } from "../../../kubernetes/live/across-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";

@@ -1,7 +1,8 @@
 // What verbs may do with the access review. One runs at a time.
-import type { Campaign, CampaignItem, KeepOrRevoke } from "../../../core/records/campaign.ts";
+
 import type { Json } from "../../../core/json/json.ts";
 import type { Person } from "../../../core/person.ts";
+import type { Campaign, CampaignItem, KeepOrRevoke } from "../../../core/records/campaign.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
 export interface CampaignAnswer {
@@ -22,4 +23,10 @@ export interface Campaigns {
   answer(item: string, answer: CampaignAnswer): Promise<CampaignItem | Refusal>;
   /** Nothing is revoked for lack of an answer. */
   stop(by: Person): Promise<Campaign | Refusal>;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly campaigns: Campaigns;
+  }
 }

@@ -1,8 +1,9 @@
 // Grants by id, as typed: or a refusal that says how to find one.
-import type { Grant } from "../../../core/records/access.ts";
+
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
-import type { Grants } from "../../../core/ports/grants.ts";
+import type { Grant } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Grants } from "./port.ts";
 
 export const grantWords = { usage: "GRANT", summary: "the grant's id, such as r-4k7m2qx" };
 

@@ -1,7 +1,8 @@
 // What `can-i` takes besides a verb and its target: the words of a grant, a longer one or a delegation.
-import { optionalWord, said } from "../../../core/verbs/params.ts";
+
 import type { Wondered } from "../../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { optionalWord, said } from "../../../core/verbs/params.ts";
 import { readPerson } from "./grantee.ts";
 
 export const furtherParams = {

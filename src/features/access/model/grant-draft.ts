@@ -1,17 +1,17 @@
 // The draft of a grant: its objects, how it is read back, and what its approvers should know.
 
-import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
-import type { Asking } from "../../../core/verbs/action.ts";
-import { reasonOf } from "../../../core/records/agent.ts";
-import { asClusterName, type RequestId } from "../../../core/ids.ts";
-import { durationText } from "../../../core/verbs/params.ts";
-import type { Person, PersonRef } from "../../../core/person.ts";
-import type { Goal } from "../../../core/records/plan.ts";
-import type { ClusterNames } from "../../../core/ports/clusters.ts";
-import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { DraftParts } from "../../../changes/drafts/change.ts";
 import { accountNames, type GrantKinds, grantChanges } from "../../../changes/grants/grant-objects.ts";
 import { utc } from "../../../changes/grants/grant-time.ts";
+import { asClusterName, type RequestId } from "../../../core/ids.ts";
+import type { ClusterNames } from "../../../core/kube/access.ts";
+import type { RightsRule } from "../../../core/kube/rights.ts";
+import type { Person, PersonRef } from "../../../core/person.ts";
+import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
+import { reasonOf } from "../../../core/records/agent.ts";
+import type { Goal } from "../../../core/records/plan.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import { durationText } from "../../../core/verbs/params.ts";
 import type { Gained } from "./rights.ts";
 
 const readBackWithinMs = 60_000;

@@ -1,10 +1,12 @@
 // The life of a grant: planned, active, ending, ended; one pure step per event, and what follows told as data.
-import type { EndedHow, Grant } from "../../../core/records/access.ts";
-import type { AuditCode } from "../../../core/records/audit.ts";
+
+import { alreadyHandedOver, over, seeGrants } from "../../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { type Person, refOf } from "../../../core/person.ts";
+import type { EndedHow, Grant } from "../../../core/records/access.ts";
+import type { AuditCode } from "../../../core/records/audit.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { endJob, type GrantJob, warnJob } from "./grant-jobs.ts";
 
@@ -180,23 +182,4 @@ const endingWords = {
 
 function already(grant: Grant): Refusal {
   return refuse("already-so", `${grant.id} is already ${grant.state}: ${grant.says}.`, seeGrants);
-}
-
-export function alreadyHandedOver({ id }: Grant, at: number): Refusal {
-  return refuse(
-    "already-handed-over",
-    `You already got the kubeconfig of ${id} at ${utc(at)}. It is shown only once.`,
-    `If you lost it, end this access and request it again: \`/ops revoke ${id}\``,
-  );
-}
-
-export function over(grant: Grant): Refusal {
-  const at = grant.endedAt === null ? "" : ` at ${utc(grant.endedAt)}`;
-  return refuse("grant-over", `${grant.id} ended${at}: ${grant.says}`, seeGrants);
-}
-
-const seeGrants = "See what is active: `/ops grants`";
-
-function utc(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

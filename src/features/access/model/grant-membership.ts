@@ -1,14 +1,15 @@
 // A role of another system for a time: somebody becomes a member there, and is taken out again at the end.
-import type { Grant, HeldMembership, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
-import { membershipChange } from "../../../core/records/membership.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+
+import type { DraftParts } from "../../../changes/drafts/change.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Member, Membership } from "../../../core/ports/access-targets.ts";
-import type { Grants } from "../../../core/ports/grants.ts";
+import type { Grant, HeldMembership, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
+import { membershipChange } from "../../../core/records/membership.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { DraftParts } from "../../../changes/drafts/change.ts";
+import { durationText } from "../../../core/verbs/params.ts";
 import { type For, plannedFor, startText } from "./grant-draft.ts";
 import { type HeldForATime, heldUntil, isSameMembership } from "./grant-overlap.ts";
+import type { Grants } from "./port.ts";
 
 export interface MembershipFacts {
   readonly kind: "membership";

@@ -1,11 +1,12 @@
 // Access that somebody has for a time already, when they are given more: it counts as held only where it lasts as long.
-import { type Grant, type HeldMembership, leastGrantMs } from "../../../core/records/access.ts";
-import type { Asking } from "../../../core/verbs/action.ts";
+
+import { utc } from "../../../changes/grants/grant-time.ts";
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Person } from "../../../core/person.ts";
-import type { Grants } from "../../../core/ports/grants.ts";
+import { type Grant, type HeldMembership, leastGrantMs } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { utc } from "../../../changes/grants/grant-time.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import type { Grants } from "./port.ts";
 
 /** More than somebody ever holds at a time. */
 const most = 200;

@@ -1,10 +1,11 @@
 // Whom a grant is for: somebody picked by Slack's own mention, or the asker.
-import type { Asking } from "../../../core/verbs/action.ts";
+
+import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
-import type { ClusterNames } from "../../../core/ports/clusters.ts";
-import type { Grants } from "../../../core/ports/grants.ts";
 import type { People } from "../../../core/ports/people.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import type { Grants } from "./port.ts";
 
 /** A user id, or "me". */
 export function readPerson(text: string): string | Refusal {

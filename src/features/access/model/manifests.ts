@@ -1,7 +1,8 @@
 // What must stand in a cluster for the catalogue: the roles that have rules of their own, and which of all may be bound where.
-import type { AccessConfig, RoleConfig } from "../../../core/records/access.ts";
+
 import type { JsonObject } from "../../../core/json/json.ts";
 import { ruleJson } from "../../../core/kube/rights.ts";
+import type { AccessConfig, RoleConfig } from "../../../core/records/access.ts";
 
 const rbac = "rbac.authorization.k8s.io";
 

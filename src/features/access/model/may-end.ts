@@ -1,6 +1,7 @@
 // Who may end a grant: whoever holds it, asked for it, could have countersigned it, or is one of the admins of access.
-import type { AccessConfig, Grant } from "../../../core/records/access.ts";
+
 import { isHuman, type Person } from "../../../core/person.ts";
+import type { AccessConfig, Grant } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
 export interface Ender {

@@ -1,7 +1,8 @@
 // Who may answer an item of an access review: a reviewer, and never about their own access.
-import type { Campaign, CampaignItem } from "../../../core/records/campaign.ts";
+
+import type { ClusterNames } from "../../../core/kube/access.ts";
 import { isHuman, type Person } from "../../../core/person.ts";
-import type { ClusterNames } from "../../../core/ports/clusters.ts";
+import type { Campaign, CampaignItem } from "../../../core/records/campaign.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
 export function whyNoReviewer({ id, reviewers }: Campaign, person: Person): Refusal | null {

@@ -1,9 +1,11 @@
 // What a role gives, right by right, and what of it somebody gains over what they may do today.
-import type { Grant } from "../../../core/records/access.ts";
-import type { Access, Cluster, ClusterNames } from "../../../core/ports/clusters.ts";
-import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+
+import type { Access, ClusterNames } from "../../../core/kube/access.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
 import { accessesOf } from "../../../core/kube/rights.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Grant } from "../../../core/records/access.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { grantNamedIn } from "./grant-overlap.ts";
 
 export interface Gained {

@@ -1,10 +1,10 @@
 // The body of a request to /mcp: JSON in UTF-8, within a limit, with a few messages at most.
 
 import { isUtf8 } from "node:buffer";
-import type { Json } from "../../../core/json/json.ts";
-import { readJson } from "../../../core/json/read-json.ts";
 import type { RequestBody } from "../../../core/http/request-body.ts";
 import type { WebResponse } from "../../../core/http/route.ts";
+import type { Json } from "../../../core/json/json.ts";
+import { readJson } from "../../../core/json/read-json.ts";
 import { rejection } from "./gate.ts";
 
 /** Only specification 2025-03-26 has batches. */

@@ -3,7 +3,7 @@ import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Verbs } from "../../../dispatch/parse/parse.ts";
+import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { Asked } from "./kept-pages.ts";
 import { argumentName, readCommand } from "./read-command.ts";
 import { answerResult, askedOf, firstOfPlan, type Serving } from "./results.ts";

@@ -2,10 +2,10 @@
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
-import type { AgentScope } from "../../../core/records/agent.ts";
-import type { Bearer } from "../../../core/ports/agents.ts";
+import type { AgentScope } from "../../../core/config/agent-oauth.ts";
 import { type BodyBudget, bodyBudget, type RequestBody } from "../../../core/http/request-body.ts";
 import type { Answering, WebRequest, WebResponse } from "../../../core/http/route.ts";
+import type { Bearer } from "../../../core/ports/agents.ts";
 import { readBody } from "./body.ts";
 import { foreignRefusal, ownNameOf, rejection, sessionHeaders } from "./gate.ts";
 import type { Protocol, ProtocolSettings } from "./protocol.ts";

@@ -1,8 +1,8 @@
 // What is decided about a request to /mcp from its headers alone: where it comes from, and what its client is called.
 import { isIP } from "node:net";
+import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 import { type Json, textAt } from "../../../core/json/json.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
-import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 
 type Headers = WebRequest["headers"];
 

@@ -15,7 +15,7 @@ import type { AgentCall, AgentDesk } from "../../../core/ports/agents.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Verbs } from "../../../dispatch/parse/parse.ts";
+import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import { getPlan, propose, read, withdraw } from "./calls.ts";
 import { keptPages } from "./kept-pages.ts";
 import { firstOfPlan, refusalResult, type Serving } from "./results.ts";

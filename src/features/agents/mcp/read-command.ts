@@ -1,10 +1,12 @@
 // From a read tool's arguments to the command that a person would type. It is read back, so that no value becomes anything else.
+
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { inQuotes } from "../../../dispatch/parse/last-word.ts";
 import { nameAndTarget } from "../../../dispatch/parse/name-and-target.ts";
-import { parse, type Verbs } from "../../../dispatch/parse/parse.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import { flagName } from "../../../dispatch/parse/usage.ts";
 
 /** Parameter → text, with `cluster` and `namespace`; a switch that is on holds "". */

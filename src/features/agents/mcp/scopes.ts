@@ -1,6 +1,8 @@
 // Which scope a message needs. Known without the SDK, so that a missing one is answered with OAuth's challenge.
-import { type AgentScope, agentReads } from "../../../core/records/agent.ts";
+
+import type { AgentScope } from "../../../core/config/agent-oauth.ts";
 import { type Json, textAt } from "../../../core/json/json.ts";
+import { agentReads } from "../../../core/records/agent.ts";
 
 /** An agent sees its own plans with either scope. */
 const ofTools: ReadonlyMap<string, AgentScope> = new Map([

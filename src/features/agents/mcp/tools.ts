@@ -1,10 +1,10 @@
 // The tools as clients list them. All words here come from the program: none from a cluster, the configuration or a person.
 import type { Tool } from "@modelcontextprotocol/server";
 import { z } from "zod";
-import type { AnyAction } from "../../../core/verbs/action.ts";
 import { agentReads } from "../../../core/records/agent.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Param } from "../../../core/verbs/params.ts";
-import type { Verbs } from "../../../dispatch/parse/parse.ts";
+import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import { opsNotice } from "./data.ts";
 import { planSchema } from "./plan.ts";
 import { argumentName } from "./read-command.ts";

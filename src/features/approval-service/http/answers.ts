@@ -1,10 +1,11 @@
 // What the approval service answers, as JSON with the status that clients act on.
+
+import type { WebResponse } from "../../../core/http/route.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
+import type { Request } from "../../../core/records/request.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { RefusalCode } from "../../../core/refusal-codes.ts";
-import type { Request } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import type { WebResponse } from "../../../core/http/route.ts";
 
 export function json(status: number, body: JsonObject, headers: WebResponse["headers"] = {}): WebResponse {
   return {

@@ -1,10 +1,10 @@
 // Which caller a call is from, and whether it may call again so soon. Both are known before the body is read.
 import { hash, timingSafeEqual } from "node:crypto";
+import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Caller } from "../../../core/ports/statements.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { refused } from "./answers.ts";
-import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 
 export interface KnownCaller extends Caller {
   readonly token: string;

@@ -1,18 +1,19 @@
 // `POST /approvals` and the paths below it. See docs/integrations/approval-service.md.
+
+import type { Route, WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Caller } from "../../../core/ports/statements.ts";
 import { StoreUnavailable } from "../../../core/ports/store.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Request } from "../../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { storeAway } from "../../../core/store-away.ts";
-import type { ApprovalService } from "../service.ts";
 import { askedLimits } from "../model/asked.ts";
 import { keyPaths, type Purpose } from "../model/keys.ts";
 import { shown, wrong } from "../model/strict-json.ts";
+import type { ApprovalService } from "../service.ts";
 import { json, refused, standingOf } from "./answers.ts";
 import { callerOf, callerRate, type KnownCaller, type Rate, stranger } from "./callers.ts";
-import type { Route, WebRequest, WebResponse } from "../../../core/http/route.ts";
 
 export interface Served {
   readonly service: ApprovalService;

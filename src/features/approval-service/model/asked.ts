@@ -1,9 +1,9 @@
 // The body of `POST /approvals`, read: all of it is understood and within its limits, or it is refused.
 import { canonicalJson, digestOf } from "../../../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
-import { nearest } from "../../../core/text/nearest.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { callerRisks } from "../../../core/records/statement.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { nearest } from "../../../core/text/nearest.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { readStrictJson, shown, wrong } from "./strict-json.ts";
 

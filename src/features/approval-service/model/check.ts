@@ -2,8 +2,8 @@
 
 import { compactVerify, decodeProtectedHeader, importJWK, type JWK } from "jose";
 import { type Json, type JsonObject, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { plainTime } from "../../../core/messages/plain-text.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
+import { plainTime } from "../../../core/messages/plain-text.ts";
 import { typeOf } from "./keys.ts";
 import { shown } from "./strict-json.ts";
 

@@ -1,7 +1,8 @@
 // Credentials in what a caller sends. What the card would redact is refused too: people must see all that they approve.
-import { credentialKinds } from "../../../core/secrets/credentials.ts";
+
 import { isJsonObject, type Json, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { credentialKinds } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 
 /** Not `secret` or `token` alone: they often hold the name of a Secret, or the place in a list. */

@@ -1,10 +1,11 @@
 // The verb of the approval service. It is in no list of what people type, so only a caller's token leads to it.
-import { type AnyAction, defineChange } from "../../../core/verbs/action.ts";
+
+import { draft } from "../../../changes/drafts/change.ts";
 import { digestOfText } from "../../../core/json/digest.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
-import { field, word } from "../../../core/verbs/params.ts";
 import { approvalService, callerKey, statementVerb } from "../../../core/records/statement.ts";
-import { draft } from "../../../changes/drafts/change.ts";
+import { type AnyAction, defineChange } from "../../../core/verbs/action.ts";
+import { field, word } from "../../../core/verbs/params.ts";
 
 /** The name by which the store finds a request again. */
 export const keyName = (caller: string, key: string): string => `${callerKey(caller)}/${digestOfText(key)}`;

@@ -10,3 +10,9 @@ export interface Canaries {
   /** Stores the stop. A job then puts the weights back. */
   stop(request: string): Promise<Refusal | null>;
 }
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly canaries: Canaries;
+  }
+}

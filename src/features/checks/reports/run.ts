@@ -1,20 +1,21 @@
 // A report: a command that the bot types by itself as an account, and whose answer it posts.
 
 import { accountPerson } from "../../../core/account.ts";
-import { sentence } from "../../../core/verbs/command-text.ts";
 import type { AccountConfig, ReportConfig } from "../../../core/config/config.ts";
 import { code, type Message, message } from "../../../core/messages/message.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Job } from "../../../core/ports/store.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
 import { append } from "../../../dispatch/append.ts";
-import { rememberIn } from "../remember.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { type Handling, replyAs } from "../../../dispatch/handle.ts";
+import { replyAs } from "../../../dispatch/handle.ts";
+import type { Handling } from "../../../dispatch/handling.ts";
 import { isFirst } from "../../../dispatch/once.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import { plainEvent } from "../../../dispatch/record.ts";
+import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 
 /** What an outage kept from coming still comes within this; nobody reads an older one as news. */

@@ -1,15 +1,15 @@
 // An alert that joined a drill opens no incident of its own. If it outlasts the drill, it moves to a real one.
 
 import { accountPerson } from "../../../core/account.ts";
+import { notice } from "../../../core/messages/notice.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import type { TimedChange } from "../../../core/records/timed.ts";
+import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { announcementChannel, occasionOf } from "../declare.ts";
 import { realIncidentOn, settleMs } from "../model/drill.ts";
 import { openIncident } from "../model/open.ts";
-import { notice } from "../model/words.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
-import { ongoingIncidents } from "../record/find.ts";
 import { changeIncident, storeStep } from "../record/store-step.ts";
-import { announcementChannel, occasionOf } from "../declare.ts";
 
 /** True when no alert of the ended drill fires any more. */
 export async function handOverAlerts(

@@ -1,18 +1,18 @@
 // The course of a drill: its incident opens once the fault is made, and each of the two ends the other.
 
-import type { Incident } from "../../../core/records/incident.ts";
 import { numberAt } from "../../../core/json/json.ts";
 import type { Tx } from "../../../core/ports/store.ts";
-import { isRefusal } from "../../../core/refusal.ts";
+import type { Incident } from "../../../core/records/incident.ts";
 import type { TimedChange } from "../../../core/records/timed.ts";
-import { drillStep, realIncidentOn, serviceOfObject } from "../model/drill.ts";
-import { openIncident } from "../model/open.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { ongoingIncidents } from "../record/find.ts";
-import { changeIncident, storeStep } from "../record/store-step.ts";
-import { announcementChannel, occasionOf } from "../declare.ts";
 import { endEarly } from "../../../dispatch/timed/record.ts";
 import { lookAtTimed } from "../../../dispatch/timed/undo.ts";
+import { announcementChannel, occasionOf } from "../declare.ts";
+import { drillStep, realIncidentOn, serviceOfObject } from "../model/drill.ts";
+import { openIncident } from "../model/open.ts";
+import { changeIncident, storeStep } from "../record/store-step.ts";
 import { handOverAlerts } from "./alerts.ts";
 
 /** Ends the fault before its time. */

@@ -1,15 +1,16 @@
 // What the verbs about drills are handed.
 
-import type { Asking } from "../../../core/verbs/action.ts";
-import { type Incident, isOngoing } from "../../../core/records/incident.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Drills } from "../model/drills-port.ts";
+import { type Incident, isOngoing } from "../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { endedDrill, realIncidentOn } from "../model/drill.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { findToChange, ongoingIncidents } from "../record/find.ts";
-import { changeIncident } from "../record/store-step.ts";
 import { whyTaken } from "../../../dispatch/timed/record.ts";
+import { endedDrill, realIncidentOn } from "../model/drill.ts";
+import type { Drills } from "../model/drills-port.ts";
+import { findToChange } from "../record/find.ts";
+import { changeIncident } from "../record/store-step.ts";
 
 /** `drills` looks at so many of the newest incidents. */
 const searchedMost = 500;

@@ -1,17 +1,18 @@
 // What the verbs about follow-ups are handed.
 
-import type { Asking } from "../../../core/verbs/action.ts";
-import type { PlacedFollowUp } from "../../../core/records/follow-up.ts";
-import type { Incident } from "../../../core/records/incident.ts";
 import type { PersonRef } from "../../../core/person.ts";
-import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
+import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
+import type { Incident } from "../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { isMember, mayKnow } from "../../../dispatch/privacy/members.ts";
+import { occasionOf } from "../declare.ts";
 import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/life.ts";
 import { followUpId } from "../model/follow-ups/words.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
-import { findIncident, findToChange, isMember, mayKnow } from "../record/find.ts";
+import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
+import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
-import { occasionOf } from "../declare.ts";
 import { asIncidentStep, placedIn } from "./store.ts";
 
 const incidentsMost = 500;

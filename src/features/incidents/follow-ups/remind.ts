@@ -1,13 +1,15 @@
 // Reminds an owner, in one message, of all their follow-ups of an incident that are due.
-import { sentence } from "../../../core/verbs/command-text.ts";
+
 import type { Incident } from "../../../core/records/incident.ts";
+import { postTo } from "../../../core/records/outbox.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { nextReminder } from "../model/follow-ups/dates.ts";
-import { ownerMessage } from "../model/follow-ups/words.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
 import { isDeactivated } from "../../../dispatch/deactivated.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { changeIncident, postTo } from "../record/store-step.ts";
-import type { TaskHandler } from "../jobs.ts";
+import { nextReminder } from "../model/follow-ups/dates.ts";
+import { ownerMessage } from "../model/follow-ups/words.ts";
+import { changeIncident } from "../record/store-step.ts";
+import type { TaskHandler } from "../task-handler.ts";
 import { ofJob } from "./store.ts";
 
 export const remindOwner: TaskHandler = async ({ deps }, before, job) => {

@@ -1,18 +1,18 @@
 // Stores the change of a follow-up together with its jobs and messages.
 
-import type { PlacedFollowUp } from "../../../core/records/follow-up.ts";
 import { noRequest } from "../../../core/ids.ts";
-import type { Incident } from "../../../core/records/incident.ts";
+import { notice } from "../../../core/messages/notice.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
+import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { postTo } from "../../../core/records/outbox.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
 import { nextReminder } from "../model/follow-ups/dates.ts";
 import type { FollowUpStep } from "../model/follow-ups/life.ts";
 import { ownerMessage } from "../model/follow-ups/words.ts";
 import type { IncidentStep } from "../model/step.ts";
-import { notice } from "../model/words.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
-import { postTo } from "../record/store-step.ts";
 
 export function placedIn(incident: Incident, number: number): PlacedFollowUp | Refusal {
   const followUp = incident.followUps?.find((one) => one.number === number);

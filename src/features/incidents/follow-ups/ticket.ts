@@ -1,16 +1,17 @@
 // Creates a follow-up's ticket once, and then watches it until it is closed.
 
-import type { Filing, PlacedFollowUp } from "../../../core/records/follow-up.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { TrackerServer } from "../../../core/ports/systems.ts";
 import type { Ticket, Tracker } from "../../../core/ports/tracker.ts";
+import type { Filing } from "../../../core/records/follow-up.ts";
+import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
 import { type FollowUpStep, settleMs } from "../model/follow-ups/life.ts";
 import { followUpId, ticketDraft } from "../model/follow-ups/words.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
 import { changeIncident, recordHappening } from "../record/store-step.ts";
-import type { TaskHandler } from "../jobs.ts";
+import type { TaskHandler } from "../task-handler.ts";
 import { asIncidentStep, ofJob } from "./store.ts";
 
 const minuteMs = 60_000;

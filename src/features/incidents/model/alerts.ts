@@ -1,18 +1,18 @@
 // What alerts mean for an incident: its service, its severity, and a line of its timeline.
 
+import type { Attachment, Message, Text } from "../../../core/messages/message.ts";
+import { bold, code, message, time } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
+import type { Bookmark } from "../../../core/ports/rooms.ts";
 import { alertTitle, type FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../../../core/records/incident.ts";
 import { isOngoing, severities } from "../../../core/records/incident.ts";
-import type { Attachment, Message, Text } from "../../../core/messages/message.ts";
-import { bold, code, message, time } from "../../../core/messages/message.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
-import type { Picture } from "../../../core/messages/picture.ts";
-import type { Bookmark } from "../../../core/ports/rooms.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import { titleMost } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
-import { notice } from "./words.ts";
 
 export function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
   const configured = Object.entries(severityLabels).find(([value]) => value.toLowerCase() === label)?.[1];

@@ -1,14 +1,15 @@
 // An incident's checklist. An item's button is its command, so whoever types that command ticks it too.
 
-import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
-import type { ChecklistItem, Incident } from "../../../core/records/incident.ts";
 import type { Message, Part } from "../../../core/messages/message.ts";
 import { bold, message } from "../../../core/messages/message.ts";
+import { buttonRow } from "../../../core/messages/notice.ts";
 import type { PersonRef } from "../../../core/person.ts";
+import type { ChecklistItem, Incident } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
+import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
 import type { IncidentStep, Occasion } from "./step.ts";
-import { buttonRow, commandButton } from "./words.ts";
+import { commandButton } from "./words.ts";
 
 export function withChecklist(incident: Incident, typed: string, { by, config }: Occasion): IncidentStep | Refusal {
   const wanted = typed.toLowerCase().replaceAll(/\s+/g, "-");

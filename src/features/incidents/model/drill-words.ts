@@ -1,8 +1,8 @@
 // A drill's times against their targets, and how it stands.
 
+import { bold, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import { drillStages } from "../../../core/records/drill.ts";
 import { type Incident, isOngoing } from "../../../core/records/incident.ts";
-import { bold, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 
 /** One line for each stage. Only what people brought about can meet a target. */

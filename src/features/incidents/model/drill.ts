@@ -1,14 +1,14 @@
 // What a drill's incident makes of its fault, and of what people do.
 
-import { type Incident, isOngoing, type Service, serviceText } from "../../../core/records/incident.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { changedObjects, type Plan } from "../../../core/records/plan.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import { type Incident, isOngoing, type Service, serviceText } from "../../../core/records/incident.ts";
+import { changedObjects } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { TimedChange } from "../../../core/records/timed.ts";
 import { drillResults, drillTimes } from "./drill-words.ts";
 import { isAboutTheSame } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
-import { notice } from "./words.ts";
 
 /** After a drill, pods get this long to become ready and alerts to stop. It is twice Alertmanager's default group_interval. */
 export const settleMs = 10 * 60_000;
@@ -17,11 +17,6 @@ export const serviceOfObject = ({ cluster, namespace, name }: ObjectRef): Servic
 
 export function realIncidentOn(open: readonly Incident[], object: ObjectRef): Incident | undefined {
   return open.find((one) => !one.isDrill && isAboutTheSame(one, { title: "", service: serviceOfObject(object) }));
-}
-
-/** The title reaches every card, call and audit line. Approvers must not take the change itself for make-believe. */
-export function markedAsInDrill(plan: Plan): Plan {
-  return { ...plan, isInDrill: true, title: `Drill, real change: ${plan.title}` };
 }
 
 /** The bot's own diagnosis comes at once and says nothing about the team, so their first proposed change counts. */

@@ -1,10 +1,10 @@
 // What the verbs about drills are handed.
 
-import type { Asking } from "../../../core/verbs/action.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { DrillsConfig } from "../../../core/records/drill.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 
 export interface Drills {
   config(): DrillsConfig;
@@ -14,4 +14,10 @@ export interface Drills {
   stop(id: string | undefined, asking: Asking): Promise<Incident | Refusal>;
   /** Newest first, without private ones. */
   recent(): Promise<readonly Incident[]>;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly drills: Drills;
+  }
 }

@@ -1,6 +1,7 @@
 // Time to acknowledge and to resolve, by service and month.
-import { type Incident, serviceText } from "../../../core/records/incident.ts";
+
 import type { Picture } from "../../../core/messages/picture.ts";
+import { type Incident, serviceText } from "../../../core/records/incident.ts";
 import { momentText } from "../../../core/time/zone.ts";
 
 export interface Times {

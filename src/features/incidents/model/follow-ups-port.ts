@@ -1,9 +1,10 @@
 // Follow-ups as verbs work with them. Dates are as people typed them.
 
-import type { Asking } from "../../../core/verbs/action.ts";
-import type { FollowUpId, PlacedFollowUp } from "../../../core/records/follow-up.ts";
 import type { PersonRef } from "../../../core/person.ts";
+import type { FollowUpId } from "../../../core/records/follow-up.ts";
+import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 
 export interface NewFollowUp {
   readonly text: string;
@@ -29,4 +30,10 @@ export interface FollowUps {
   act(id: FollowUpId, act: FollowUpAct, asking: Asking): Promise<PlacedFollowUp | Refusal>;
   /** `which` is `mine`, `open` or an incident's id. */
   list(which: string, asking: Asking): Promise<FollowUpList | Refusal>;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly followUps: FollowUps;
+  }
 }

@@ -1,19 +1,20 @@
 // What each act of a person makes of an incident.
 
-import type { Incident } from "../../../core/records/incident.ts";
-import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import type { Icon, Text } from "../../../core/messages/message.ts";
 import { code, person } from "../../../core/messages/message.ts";
-import type { IncidentAct } from "../../../core/ports/incidents.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { tickedByHand, withChecklist } from "./checklist.ts";
 import { schedulesFor } from "./due.ts";
 import { inNewRoom } from "./open.ts";
+import type { IncidentAct } from "./port.ts";
 import type { Happening, IncidentStep, Occasion } from "./step.ts";
 import { withPeople } from "./step.ts";
 import { openWork } from "./summary.ts";
-import { leadButton, lengthText, notice, updateButton } from "./words.ts";
+import { leadButton, lengthText, updateButton } from "./words.ts";
 
 export function actOn(incident: Incident, act: IncidentAct, occasion: Occasion): IncidentStep | Refusal {
   if (incident.isDrill && (act.kind === "service" || (act.kind === "reopen" && !isOngoing(incident))))

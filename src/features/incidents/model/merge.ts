@@ -1,4 +1,6 @@
 // Two incidents that are one: the first ends, and the second gets its people, alerts and timeline.
+
+import { notice } from "../../../core/messages/notice.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { isOngoing, isWorse } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -6,7 +8,7 @@ import { refuse } from "../../../core/refusal.ts";
 import { hasEnded } from "./life.ts";
 import type { IncidentStep, Occasion } from "./step.ts";
 import { withPeople } from "./step.ts";
-import { notice, roomSpan } from "./words.ts";
+import { roomSpan } from "./words.ts";
 
 export function mergeSteps(
   from: Incident,

@@ -8,8 +8,6 @@ import type { IncidentStep, Occasion } from "./step.ts";
 export type Declared = Pick<Incident, "title" | "service" | "announcedIn"> &
   Partial<Pick<Incident, "severity" | "severityBy" | "isPrivate" | "isDrill" | "linked">>;
 
-/** So many can be open at once. Each decision about duplicates reads all of them. */
-export const mostOngoing = 200;
 export const titleMost = 150;
 
 export function openIncident(id: string, declared: Declared, { by, now, config }: Occasion): IncidentStep {

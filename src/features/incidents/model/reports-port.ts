@@ -1,8 +1,9 @@
 // Reports and figures of incidents, as verbs work with them.
-import type { Asking } from "../../../core/verbs/action.ts";
+
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Report, ReportVersion } from "../../../core/records/incident-report.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 
 export interface ShownReport {
   readonly incident: Incident;
@@ -21,4 +22,10 @@ export interface IncidentReports {
   save(id: string | undefined, markdown: string, asking: Asking): Promise<ShownReport | Refusal>;
   /** The ongoing ones, and the newest that were declared since then. Private ones are among them: show only their ids. */
   list(since: number, limit: number): Promise<Readonly<Record<"ongoing" | "declared", readonly Incident[]>>>;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly incidentReports: IncidentReports;
+  }
 }

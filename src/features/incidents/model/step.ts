@@ -1,7 +1,8 @@
 // One step in an incident's life: what it is afterwards, and what its timeline and its channel are told.
-import type { Incident, IncidentsConfig, TimelineEntry, TimelineKind } from "../../../core/records/incident.ts";
+
 import type { Message } from "../../../core/messages/message.ts";
 import type { PersonRef } from "../../../core/person.ts";
+import type { Incident, IncidentsConfig, TimelineEntry, TimelineKind } from "../../../core/records/incident.ts";
 
 export interface Happening
   extends Partial<Pick<TimelineEntry, "key" | "at" | "by" | "message" | "request" | "pictures">> {
@@ -24,9 +25,4 @@ export interface Occasion {
 
 export function withPeople(incident: Incident, userIds: readonly string[]): Incident {
   return { ...incident, people: [...new Set([...incident.people, ...userIds])] };
-}
-
-/** Where its messages go; null while Slack has not created the channel, and once that is archived. */
-export function channelOf({ room }: Incident): string | null {
-  return room.isArchived ? null : (room.channelId ?? room.fallback);
 }

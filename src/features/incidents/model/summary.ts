@@ -1,14 +1,14 @@
 // An incident at a glance: the pinned summary, the announcement, the catch-up, and the draft of an update.
 
-import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
-import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, message, time } from "../../../core/messages/message.ts";
+import { buttonRow, notice } from "../../../core/messages/notice.ts";
+import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { drillParts } from "./drill-words.ts";
 import { updateDue } from "./due.ts";
 import {
-  buttonRow,
   commandButton,
   entryText,
   headline,
@@ -17,7 +17,6 @@ import {
   leadButton,
   leadName,
   lengthText,
-  notice,
   roomSpan,
   updateButton,
   zonedText,

@@ -1,12 +1,11 @@
 // The work that follows from a change of an incident. Each task is a job of its own, so that none waits for another.
 
 import { noRequest } from "../../../core/ids.ts";
-import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
-import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
+import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
+import { channelOf, isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { escalationDue, reminderDue } from "./due.ts";
 import type { Occasion } from "./step.ts";
-import { channelOf } from "./step.ts";
 import { topicOf } from "./words.ts";
 
 export type IncidentTask =

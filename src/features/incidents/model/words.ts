@@ -1,13 +1,12 @@
 // The small parts that messages about incidents are made of.
 
-import { sentence } from "../../../core/verbs/command-text.ts";
+import type { Button, Icon, Message, Span } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
-import type { Button, Icon, Message, Piece, Span, Text } from "../../../core/messages/message.ts";
-import { message } from "../../../core/messages/message.ts";
-import { durationText } from "../../../core/verbs/params.ts";
-import { plainText } from "../../../core/messages/plain-text.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { momentText } from "../../../core/time/zone.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import { durationText } from "../../../core/verbs/params.ts";
 
 export const commandButton = (label: string, command: string): Button => ({
   action: "run-command",
@@ -21,13 +20,6 @@ export const leadButton = ({ id }: Incident): Button => ({
 });
 export const updateButton = ({ id }: Incident): Button => commandButton("Write an update", `incident update ${id}`);
 export const joinButton = ({ id }: Incident): Button => commandButton("Join", `incident join ${id}`);
-
-export const buttonRow = (buttons: readonly Button[]): readonly Piece[] =>
-  buttons.length === 0 ? [] : [{ kind: "buttons", buttons }];
-
-export function notice(icon: Icon, text: Text, buttons: readonly Button[] = []): Message {
-  return message(plainText(text), [{ kind: "text", icon, text }, ...buttonRow(buttons)]);
-}
 
 export const refusalNotice = (first: string, { message: says, hint }: Refusal): Message =>
   notice("warn", sentence(`${first} ${says} ${hint}`.trim()));

@@ -1,23 +1,14 @@
 // Asks the configured Alertmanagers which alerts fire, and tells whether a trusted alert still gives powers.
 
-import { fingerprintOf, type SentAlert } from "../../../core/records/alert.ts";
-import type { Incident } from "../../../core/records/incident.ts";
 import type { KnownAlert } from "../../../core/ports/incidents.ts";
-import type { AlertSource } from "../../../core/ports/signals.ts";
+import { fingerprintOf, type SentAlert } from "../../../core/records/alert.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { alertSources } from "../../../dispatch/decide/alert-firing.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { alertSenders } from "./alert-senders.ts";
 
 /** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does every minute by default. */
 const warmUpMs = 5 * 60_000;
-/** Without an Alertmanager to ask, an alert gives powers this long after its last delivery. */
-const trustedForMs = 3_600_000;
-
-export function alertSources({ systems }: Pick<Deps, "systems">): readonly (AlertSource & { readonly key: string })[] {
-  return systems
-    .signals()
-    .flatMap(({ key, signals: { source } }) => (source === undefined ? [] : [{ ...source, key }]));
-}
 
 export interface Listing {
   /** When the bot began to ask. */
@@ -55,26 +46,4 @@ export function hasEnded(known: KnownAlert, { firing, startedAt, askedAt }: List
   const since = startedAt.get(server);
   if (since === undefined || firing.has(fingerprintOf(known))) return false;
   return String(since) === then || askedAt - since >= warmUpMs;
-}
-
-/** Why the alert of this name is not known to fire now, to follow "but"; null while it is. */
-export async function whyNotFiring(
-  deps: Pick<Deps, "systems" | "clock" | "store">,
-  { id, truncatedGroups = [] }: Incident,
-  name: string,
-): Promise<string | null> {
-  const known = (await deps.store.incidents.alertsOf(id)).filter(({ isFiring }) => isFiring);
-  const sources = alertSources(deps);
-  if (sources.length === 0) {
-    if (truncatedGroups.length > 0) return "its end may be missing from a truncated delivery";
-    const isRecent = known.some((one) => one.name === name && deps.clock.now() - one.heardAt < trustedForMs);
-    return isRecent ? null : "no delivery has confirmed it in the last hour";
-  }
-  const fingerprints = new Set(known.map(fingerprintOf));
-  // Only fingerprints are compared, so no cluster is read.
-  const lists = await Promise.all(sources.map((source) => source.firing([], name)));
-  if (lists.some((list) => !isRefusal(list) && list.some((one) => fingerprints.has(fingerprintOf(one))))) return null;
-  return lists.some(isRefusal)
-    ? "Alertmanager can't be asked whether it still fires"
-    : "Alertmanager does not list it as firing";
 }

@@ -1,10 +1,11 @@
 // Incidents in App Home: the button that declares one, and those that are open.
 
 import type { Part } from "../../../core/messages/message.ts";
-import { announcement } from "../model/summary.ts";
-import { buttonRow, commandButton } from "../model/words.ts";
+import { buttonRow } from "../../../core/messages/notice.ts";
+import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { ongoingIncidents } from "./find.ts";
+import { announcement } from "../model/summary.ts";
+import { commandButton } from "../model/words.ts";
 
 const shownMost = 4;
 

@@ -1,39 +1,23 @@
 // Queries in an incident's channel: all see the answer, the timeline notes them, and they tick the checklist.
-import type { Asking } from "../../../core/verbs/action.ts";
-import { escapedText, sentence } from "../../../core/verbs/command-text.ts";
-import type { ChecklistItem } from "../../../core/records/incident.ts";
-import { isOngoing } from "../../../core/records/incident.ts";
+
 import type { Message } from "../../../core/messages/message.ts";
 import { message } from "../../../core/messages/message.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
 import { refOf } from "../../../core/person.ts";
+import type { ChecklistItem } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { ticked } from "../model/checklist.ts";
-import type { Happening } from "../model/step.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { escapedText, sentence } from "../../../core/verbs/command-text.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { commandText } from "../../../dispatch/parse/command-text.ts";
-import type { Parsed } from "../../../dispatch/parse/parse.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { isAnsweredToAll } from "../../../dispatch/privacy/channel-incident.ts";
+import { ticked } from "../model/checklist.ts";
+import type { Happening } from "../model/step.ts";
 import { changeIncident } from "./store-step.ts";
-
-/** What these answer is about the asker, or repeats the channel. */
-const personal: readonly string[] = [
-  "help",
-  "whoami",
-  "can-i",
-  "approvals",
-  "grants",
-  "followups",
-  "delegations",
-  "reviews",
-  "incident timeline",
-  "incident report",
-  "incident report versions",
-  "incidents",
-];
-
-export const isAnsweredToAll = (verb: string): boolean => !personal.includes(verb);
 
 /** That a log has no such line is news in an incident, and no mistake of the asker. */
 export function asFinding(answer: Message | Refusal, { incident }: Asking): Message | Refusal {

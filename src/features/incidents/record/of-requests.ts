@@ -4,19 +4,19 @@ import { isDeepStrictEqual } from "node:util";
 import { Names } from "../../../audit/told/say.ts";
 import { clauseOf, sentence } from "../../../audit/told/sentence.ts";
 import { stateOf } from "../../../changes/render/request.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import { plainText } from "../../../core/messages/plain-text.ts";
+import type { Tx } from "../../../core/ports/store.ts";
 import { askerName } from "../../../core/records/agent.ts";
 import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident.ts";
-import { plainText } from "../../../core/messages/plain-text.ts";
 import { changedObjects } from "../../../core/records/plan.ts";
-import type { Tx } from "../../../core/ports/store.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { withProposal } from "../model/drill.ts";
-import { notice } from "../model/words.ts";
+import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { ongoingIncidents } from "./find.ts";
+import { withProposal } from "../model/drill.ts";
 import { storeStep } from "./store-step.ts";
 
 const untold: readonly AuditCode[] = [

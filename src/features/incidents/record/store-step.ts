@@ -1,23 +1,24 @@
 // Stores a step of an incident with all that follows from it: audit records, timeline, messages and jobs, or none of them.
-import type { AuditRecord } from "../../../core/records/audit.ts";
-import type { Incident, IncidentsConfig, TimelineKind } from "../../../core/records/incident.ts";
-import type { Message } from "../../../core/messages/message.ts";
-import type { OutboxMessage } from "../../../core/records/outbox.ts";
+
 import type { Person } from "../../../core/person.ts";
 import { refOf } from "../../../core/person.ts";
 import type { Tx } from "../../../core/ports/store.ts";
+import type { AuditRecord } from "../../../core/records/audit.ts";
+import type { Incident, IncidentsConfig, TimelineKind } from "../../../core/records/incident.ts";
+import { channelOf } from "../../../core/records/incident.ts";
+import type { OutboxMessage } from "../../../core/records/outbox.ts";
+import { postTo } from "../../../core/records/outbox.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { checklistMessage } from "../model/checklist.ts";
-import type { Happening, IncidentStep } from "../model/step.ts";
-import { channelOf } from "../model/step.ts";
-import { announcement, summaryMessage } from "../model/summary.ts";
-import { jobsAfter } from "../model/tasks.ts";
 import { append } from "../../../dispatch/append.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { plainEvent } from "../../../dispatch/record.ts";
 import { timedJob } from "../../../dispatch/timed/record.ts";
+import { checklistMessage } from "../model/checklist.ts";
+import type { Happening, IncidentStep } from "../model/step.ts";
+import { announcement, summaryMessage } from "../model/summary.ts";
+import { jobsAfter } from "../model/tasks.ts";
 import { boundJobs } from "./bound.ts";
 import { noSuchIncident } from "./find.ts";
 
@@ -107,11 +108,6 @@ export function recordHappening(
 }
 
 export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
-
-/** `channelId` may be a person's id. */
-export function postTo(channelId: string, key: string, said: Message): OutboxMessage {
-  return { key, living: false, to: { channelId, thread: null }, message: said, request: null, lane: "answer" };
-}
 
 export function livingMessages(incident: Incident, config: IncidentsConfig): readonly OutboxMessage[] {
   const { id, announcedIn, checklist, room } = incident;

@@ -1,9 +1,9 @@
 // The report in the channel's canvas. Writing replaces all of it, so the bot first saves what people wrote there.
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import type { Incident } from "../../../core/records/incident.ts";
 import { TryLater } from "../../../core/ports/rooms.ts";
 import type { Tx } from "../../../core/ports/store.ts";
+import type { Incident } from "../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

@@ -1,11 +1,12 @@
 // Keeps the draft in step with the record until people edit it.
+
+import type { Person } from "../../../core/person.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
-import type { Person } from "../../../core/person.ts";
-import type { ShownReport } from "../model/reports-port.ts";
-import { draftReport } from "../model/report/draft.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import type { Handling } from "../../../dispatch/handle.ts";
+import type { Handling } from "../../../dispatch/handling.ts";
+import { draftReport } from "../model/report/draft.ts";
+import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { reportFacts, wholePlot } from "./gather.ts";

@@ -4,13 +4,13 @@ import { stateOf } from "../../../changes/render/request.ts";
 import { askerName } from "../../../core/records/agent.ts";
 import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
-import { isRefusal } from "../../../core/refusal.ts";
 import { isCovered, type Request, standingGlass, standingVotes } from "../../../core/records/request.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { Handling } from "../../../dispatch/handling.ts";
 import { plottedOf, queryToPlot } from "../model/alerts.ts";
 import type { Deed, ReportFacts } from "../model/report/facts.ts";
 import { marginMs, overIncident } from "../model/report/plots.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
-import type { Handling } from "../../../dispatch/handle.ts";
 import { readFor } from "../read-for.ts";
 
 const limit = 10_000;

@@ -1,25 +1,29 @@
 // What the verbs about reports and figures are handed.
+
+import { notice } from "../../../core/messages/notice.ts";
+import type { Person } from "../../../core/person.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { reportCharactersMost } from "../../../core/records/incident-report.ts";
-import type { Person } from "../../../core/person.ts";
-import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { commandButton, notice } from "../model/words.ts";
+import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import type { Handling } from "../../../dispatch/handle.ts";
-import { findIncident, findToChange, ongoingIncidents } from "../record/find.ts";
+import type { Handling } from "../../../dispatch/handling.ts";
+import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
+import { commandButton } from "../model/words.ts";
+import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { currentReport } from "./draft.ts";
 import { addVersion, newestReport, newestVersion, storedText, whyNoMore } from "./versions.ts";
 
-export function incidentReportsPort(deps: Deps, handling: () => Handling): IncidentReports {
+export function incidentReportsPort(handling: Handling): IncidentReports {
+  const { deps } = handling;
   return {
     async get(id, version, asking) {
       const found = await findIncident(deps, id, asking);
       if (isRefusal(found)) return found;
       return version === undefined
-        ? (whyElsewhere(found) ?? currentReport(handling(), found))
+        ? (whyElsewhere(found) ?? currentReport(handling, found))
         : versionOf(deps, found, version);
     },
     async versions(id, asking) {
@@ -41,7 +45,7 @@ export function incidentReportsPort(deps: Deps, handling: () => Handling): Incid
       const found = await findToChange(deps, id, asking);
       return isRefusal(found)
         ? found
-        : (whyElsewhere(found) ?? whyNoMore(found) ?? currentReport(handling(), found, asking.person));
+        : (whyElsewhere(found) ?? whyNoMore(found) ?? currentReport(handling, found, asking.person));
     },
     async save(id, markdown, asking) {
       const found = await findToChange(deps, id, asking);

@@ -1,15 +1,16 @@
 // Posts the report in the incident's channel: when it is resolved, and before the channel is archived.
-import type { Incident } from "../../../core/records/incident.ts";
+
 import { code, type Message } from "../../../core/messages/message.ts";
-import { filesAsTextKey } from "../../../core/records/outbox.ts";
-import type { ShownReport } from "../model/reports-port.ts";
+import { notice } from "../../../core/messages/notice.ts";
 import { type Store, StoreUnavailable } from "../../../core/ports/store.ts";
-import { reportMessage } from "../model/report/messages.ts";
-import { channelOf } from "../model/step.ts";
-import { notice } from "../model/words.ts";
-import type { Handling } from "../../../dispatch/handle.ts";
-import { changeIncident, postTo } from "../record/store-step.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { channelOf } from "../../../core/records/incident.ts";
+import { filesAsTextKey, postTo } from "../../../core/records/outbox.ts";
+import type { Handling } from "../../../dispatch/handling.ts";
 import { isFirst } from "../../../dispatch/once.ts";
+import { reportMessage } from "../model/report/messages.ts";
+import type { ShownReport } from "../model/reports-port.ts";
+import { changeIncident } from "../record/store-step.ts";
 import { currentReport } from "./draft.ts";
 import { newestReport, withReport } from "./versions.ts";
 

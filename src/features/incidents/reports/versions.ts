@@ -1,15 +1,15 @@
 // Stores a version of a report together with its audit record.
 import { hash } from "node:crypto";
-import type { Incident } from "../../../core/records/incident.ts";
-import { type Report, type ReportState, versionsMost } from "../../../core/records/incident-report.ts";
 import { type Person, refOf } from "../../../core/person.ts";
 import type { IncidentReads } from "../../../core/ports/incidents.ts";
 import type { Tx } from "../../../core/ports/store.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { type Report, type ReportState, versionsMost } from "../../../core/records/incident-report.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
 import { tidied } from "../model/report/markdown.ts";
 import { originText } from "../model/report/messages.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
 import { recordHappening } from "../record/store-step.ts";
 
 export const newestVersion = ({ report }: Incident): number => report?.newest?.version ?? 0;

@@ -1,14 +1,15 @@
 // The CronJobs that read a dataset, and those that its quarantine holds.
+
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
-import type { Dataset } from "./port.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { listerOf } from "../../../kubernetes/live/list.ts";
 import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
 import { quoted, shortName } from "./dataset.ts";
 import { heldNames } from "./holds.ts";
+import type { Dataset } from "./port.ts";
 
 export interface Consumed {
   readonly dataset: Dataset;

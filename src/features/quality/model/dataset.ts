@@ -1,11 +1,11 @@
 // A dataset is the CronJob that validates it. Its labels and annotations say the rest.
 import { at, textAt } from "../../../core/json/json.ts";
 import { fullName, type Locator, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import { target } from "../../../core/verbs/params.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
-import type { Dataset } from "./port.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { target } from "../../../core/verbs/params.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
+import type { Dataset } from "./port.ts";
 import { type Format, formats } from "./readers/report.ts";
 
 export const qualityLabel = "countersign.dev/quality";

@@ -1,13 +1,14 @@
 // The datasets of a place, each with its validations and its gate, as far as the person may read them.
-import { clusterIn, type Target } from "../../../core/verbs/params.ts";
-import type { Dataset, Validations } from "./port.ts";
+
+import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { clusterIn, type Target } from "../../../core/verbs/params.ts";
 import { listerOf } from "../../../kubernetes/live/list.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 import { qualityLabel, readDataset, shortName } from "./dataset.ts";
 import { type Gate, gateOf, states } from "./gate.ts";
+import type { Dataset, Validations } from "./port.ts";
 
 export interface Standing {
   readonly dataset: Dataset;

@@ -1,12 +1,12 @@
 // Whether a dataset's gate is open. Only a fresh validation that has passed opens it. Pure.
 import { textAt } from "../../../core/json/json.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
-import type { Dataset, Validations } from "./port.ts";
 import type { Tally, Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
 import { age } from "../../../kubernetes/age.ts";
-import { slackMs } from "./readers/read-log.ts";
 import { annotationOf, isQuarantined, maxAgeAnnotation, quoted } from "./dataset.ts";
+import type { Dataset, Validations } from "./port.ts";
+import { slackMs } from "./readers/read-log.ts";
 
 /** The worst first. */
 export const states = ["quarantined", "failed", "no result", "stale", "unknown", "running", "passed"] as const;

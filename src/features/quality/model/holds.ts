@@ -1,12 +1,15 @@
 // What a quarantine holds. Both sides keep a list, so that a release restores just what the quarantine changed.
-import type { AccessRule, Asking } from "../../../core/verbs/action.ts";
+
+import { boundTo, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Draft, ObjectChange } from "../../../core/records/plan.ts";
+import type { ObjectChange } from "../../../core/records/object-change.ts";
+import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { ownershipFacts } from "../../../kubernetes/ownership.ts";
-import { boundTo, patchOf } from "../../../changes/drafts/change.ts";
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import { annotationOf, shortName } from "./dataset.ts";
 
 /** On a dataset: the CronJobs that it holds. */

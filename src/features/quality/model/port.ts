@@ -25,3 +25,9 @@ export interface Datasets {
   /** Whether the result of a Job of this name could be read; null if so. */
   whyUnreadable(dataset: ObjectRef, job: string): Promise<Refusal | null>;
 }
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly datasets: Datasets;
+  }
+}

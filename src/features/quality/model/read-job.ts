@@ -5,8 +5,8 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { jobStatus } from "../../../kubernetes/job-status.ts";
-import { selectorText } from "../../../kubernetes/selector.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
 import { noResult, type Result, readLog } from "./readers/read-log.ts";
 import type { Format } from "./readers/report.ts";
 

@@ -1,6 +1,14 @@
 // The answer of `quality`: a table and a plot of the scores, then what is wrong with its way out.
 import { typedName } from "../../../core/kube/kube.ts";
-import { type Button, bold, code, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
+import {
+  type Button,
+  bold,
+  code,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+} from "../../../core/messages/message.ts";
 import type { Validation } from "../../../core/records/quality.ts";
 import { age } from "../../../kubernetes/age.ts";
 import { annotationOf, qualityLabel, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";

@@ -1,12 +1,12 @@
 // Which runbook, run or schedule somebody's words mean.
 
-import type { Said } from "../../../core/verbs/action.ts";
-import { orCommands } from "../../../core/verbs/command-text.ts";
 import { parseRequestId } from "../../../core/ids.ts";
-import { nearest } from "../../../core/text/nearest.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
+import { nearest } from "../../../core/text/nearest.ts";
+import type { Said } from "../../../core/verbs/action.ts";
+import { orCommands } from "../../../core/verbs/command-text.ts";
 import { readValues } from "./values.ts";
 
 interface Words {

@@ -1,17 +1,17 @@
 // What only runbooks do, and nobody types: create an object from a template, and ask for an approval in the middle.
 
-import type { AnyAction } from "../../../core/verbs/action.ts";
-import { defineChange } from "../../../core/verbs/action.ts";
+import { draft, spoken } from "../../../changes/drafts/change.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Call, Kind } from "../../../core/kube/kube.ts";
 import { collectionPath, fieldManager, fullName, kindTitle } from "../../../core/kube/kube.ts";
-import { field, flag } from "../../../core/verbs/params.ts";
+import { approvalStepVerb } from "../../../core/records/run.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { defineChange } from "../../../core/verbs/action.ts";
+import { field, flag } from "../../../core/verbs/params.ts";
 import { hasEnd } from "../../../kubernetes/completion.ts";
-import { draft, spoken } from "../../../changes/drafts/change.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
-import { statement } from "../../approval-service/model/verb.ts";
 
 /** The run ends the watching at the step's own deadline. */
 const createdWithinMs = 25 * 3_600_000;
@@ -77,7 +77,7 @@ export const createStep = defineChange({
 export const isJobKind = ({ kind, group }: Kind): boolean => kind === "Job" && group === "batch";
 
 export const approvalStep = defineChange({
-  name: "runbook approval",
+  name: approvalStepVerb,
   intent: "other",
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
@@ -91,9 +91,4 @@ export const approvalStep = defineChange({
     draft({ title, changes: [], goals: [], undo: { kind: "none", because: "stop the run." } }),
 });
 
-const stepVerbs = [createStep, approvalStep] as unknown as readonly AnyAction[];
-
-/** The verb of a stored request. */
-export function verbOf(verbs: ReadonlyMap<string, AnyAction>, name: string): AnyAction | undefined {
-  return verbs.get(name) ?? [...stepVerbs, statement].find((one) => one.name === name);
-}
+export const stepVerbs = [createStep, approvalStep] as unknown as readonly AnyAction[];

@@ -1,8 +1,9 @@
 // What was given for a runbook's parameters → the values of a run.
-import { nearest } from "../../../core/text/nearest.ts";
+
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
 import { canonicalValue, whyWrong } from "../../../core/runbooks/parameter.ts";
+import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
+import { nearest } from "../../../core/text/nearest.ts";
 
 type Declared = Pick<Runbook, "name" | "parameters">;
 type Given = ReadonlyMap<string, string>;

@@ -1,10 +1,11 @@
 // Reads the versions of control planes, nodes and workloads.
-import type { Checking } from "../../../core/verbs/check.ts";
+
 import { textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { allNodes, controlPlane, type Running, runningIn, type VersionsRead } from "../../../kubernetes/versions.ts";
-import { workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
+import type { Checking } from "../../../core/verbs/check.ts";
 import { type ClusterReader, readAcross } from "../../../kubernetes/live/across-clusters.ts";
+import { workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
+import { allNodes, controlPlane, type Running, runningIn, type VersionsRead } from "../../../kubernetes/versions.ts";
 
 export async function readVersions(
   reader: ClusterReader,

@@ -1,9 +1,10 @@
 // The plan of `dataos apply`: every field that changes, with secret values hidden.
-import type { Asking } from "../../../core/verbs/action.ts";
+
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type Json, type JsonObject, numberAt } from "../../../core/json/json.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
 import { removed, runsAtOnce } from "../effects.ts";

@@ -1,11 +1,12 @@
 // `dataos apply`: one resource is created or replaced from its manifest, which is checked before DataOS is asked anything about it.
-import type { AnyAction } from "../../../core/verbs/action.ts";
+
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
-import { document, onOff } from "../../../core/verbs/params.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { visibleLines } from "../../../core/text/visible.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { document, onOff } from "../../../core/verbs/params.ts";
 import { errorsIn, placeholdersIn } from "../check.ts";
 import { findResource } from "../poros.ts";
 import { refOf, workspaceParam } from "../ref.ts";

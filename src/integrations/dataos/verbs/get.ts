@@ -1,8 +1,8 @@
 // `dataos get` and `dataos details`: resources in the columns of dataos-ctl, and one as YAML.
 import { type JsonObject, listAt } from "../../../core/json/json.ts";
 import { code, type Message, message, type Part } from "../../../core/messages/message.ts";
-import { flag, onOff } from "../../../core/verbs/params.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { listResources, readResource } from "../poros.ts";
 import { type Ref, refFlags, refOf, refParams, refWords } from "../ref.ts";

@@ -1,10 +1,10 @@
 // `dataos log`: the last lines of a resource's nodes.
 import { message, type Part } from "../../../core/messages/message.ts";
-import { flag, flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { visibleLines } from "../../../core/text/visible.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
+import { flag, flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { readLogs } from "../poros.ts";
 import { refParams, refWords } from "../ref.ts";
 import { system } from "../system.ts";

@@ -1,8 +1,10 @@
 // What the verbs on resources share: who asks, which resource is meant, and the plan of a change to one field.
-import type { AnyAction, Asking } from "../../../core/verbs/action.ts";
+
 import type { Json, JsonObject } from "../../../core/json/json.ts";
-import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { readResource } from "../poros.ts";
 import { type Named, type Ref, refArgs, refOf, refText, refWords, type Wanted } from "../ref.ts";

@@ -1,8 +1,8 @@
 // `dataos runtime`: the jobs, the last run and the nodes of a resource, in the tables of dataos-ctl.
 import { listAt, mapAt } from "../../../core/json/json.ts";
 import { code, message, type Part } from "../../../core/messages/message.ts";
-import { flag, onOff } from "../../../core/verbs/params.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
 import { type Ref, refFlags, refParams, refWords } from "../ref.ts";

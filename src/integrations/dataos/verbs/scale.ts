@@ -1,8 +1,9 @@
 // `dataos scale`: the replicas of a query cluster.
-import { type JsonObject, mapAt, numberAt } from "../../../core/json/json.ts";
-import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
+
 import { costLines, costOfPods, type Requested } from "../../../core/config/prices.ts";
+import { type JsonObject, mapAt, numberAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { scalingCronsOf } from "../cron.ts";
 import { replicasText } from "../follow.ts";

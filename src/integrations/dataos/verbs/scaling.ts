@@ -1,8 +1,8 @@
 // `dataos scaling`: one scaling cron of a cluster is added, changed or removed.
 import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { onOff } from "../../../core/verbs/params.ts";
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { onOff } from "../../../core/verbs/params.ts";
 import { cronParam, nextText, scalingCronsOf, scalingPath, zoneIn, zoneParam } from "../cron.ts";
 import { replicasText } from "../follow.ts";
 import { type Ref, refArgs, refFlags, refParams, refWords } from "../ref.ts";

@@ -1,7 +1,8 @@
 // `dataos run`, `pause`, `resume` and `stop`: the runs of a workflow.
-import type { AnyAction } from "../../../core/verbs/action.ts";
+
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
 import { scheduleOf } from "../cron.ts";
 import { isUnderWay } from "../follow.ts";
 import { type Runtime, readRuntime } from "../poros.ts";

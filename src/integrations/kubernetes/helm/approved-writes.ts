@@ -1,10 +1,10 @@
 // Lets only approved writes of Helm through. Helm stores a revision before it applies it, so that write is where both are compared.
 
-import { accessOfRead } from "../../../core/kube/call-access.ts";
-import { isPending, type ReleaseChange, releaseSecretName, revisionAfter } from "../../../core/records/helm.ts";
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import { accessOfRead } from "../../../core/kube/call-access.ts";
 import { type Locator, requestAnnotation } from "../../../core/kube/kube.ts";
 import type { HelmRun } from "../../../core/ports/helm.ts";
+import { isPending, type ReleaseChange, releaseSecretName, revisionAfter } from "../../../core/records/helm.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import { helmReleaseIn } from "../helm-manifest.ts";

@@ -1,6 +1,7 @@
 // Takes a release apart into objects, hooks and values, and learns its secrets so that they can be hidden.
 
 import { createHmac } from "node:crypto";
+import { timeSlices } from "../../../core/async/turns.ts";
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -9,7 +10,6 @@ import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { timeSlices } from "../../../core/async/turns.ts";
 import { tagSecret } from "../../../kubernetes/redact.ts";
 import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
 

@@ -1,7 +1,7 @@
 // Passes integers to Helm as `--set` arguments. Helm reads every number in a values file as a float, and prints 1000000 as 1e+06.
 
-import type { NumberTypes, StoredIntegers } from "../../../core/records/helm.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { NumberTypes, StoredIntegers } from "../../../core/records/helm.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { isInt64, mergedValues } from "../../../kubernetes/helm-values.ts";
 

@@ -1,5 +1,9 @@
 // The Helm port of one cluster for one caller.
 
+import { ownTurn } from "../../../core/async/turns.ts";
+import { type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
+import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
 import {
   type ReleaseChange,
   type ReleaseName,
@@ -7,12 +11,8 @@ import {
   revisionAfter,
   type SetValues,
 } from "../../../core/records/helm.ts";
-import { type JsonObject, mapAt } from "../../../core/json/json.ts";
-import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
-import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { ownTurn } from "../../../core/async/turns.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";

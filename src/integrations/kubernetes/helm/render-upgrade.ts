@@ -1,6 +1,7 @@
 // Renders an upgrade with the number types that reproduce the stored manifest, so that only the typed values change anything.
-import { type NumberTypes, type ReleaseName, releaseWords, type SetValues } from "../../../core/records/helm.ts";
+
 import type { JsonObject } from "../../../core/json/json.ts";
+import { type NumberTypes, type ReleaseName, releaseWords, type SetValues } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { fingerprintOf } from "./content.ts";
 import { typingsToTry } from "./integers.ts";

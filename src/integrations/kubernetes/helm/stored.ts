@@ -1,9 +1,9 @@
 // Reads the Secrets in which Helm stores revisions. Lists ask for metadata only, so a long history costs little.
 
-import { type ReleaseName, releaseSecretName } from "../../../core/records/helm.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { requestAnnotation } from "../../../core/kube/kube.ts";
 import type { RevisionHead } from "../../../core/ports/helm.ts";
+import { type ReleaseName, releaseSecretName } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import { configDigitsIn, mostReleaseBytes, readHelmRelease } from "../helm-manifest.ts";

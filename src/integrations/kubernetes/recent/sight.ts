@@ -1,5 +1,5 @@
 // Which recent changes a person may see: those of what the cluster lets them list.
-import type { Access } from "../../../core/ports/clusters.ts";
+import type { Access } from "../../../core/kube/access.ts";
 import type { ChangesQuery, RecentChange, SeenChanges } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { SubjectReviews } from "../reviews.ts";

@@ -1,6 +1,7 @@
 // What the claims of an access token must say, whether a signature or the provider itself vouched for them: pure.
-import { agentScopes } from "../../../core/records/agent.ts";
+
 import type { AgentOAuth } from "../../../core/config/agent-oauth.ts";
+import { agentScopes } from "../../../core/config/agent-oauth.ts";
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
 

@@ -1,9 +1,10 @@
 // One refusal for all that is wrong with a manifest, and the search for credentials in it.
-import { credentialRefusal } from "../../../core/secrets/credentials.ts";
+
 import { isJsonObject, type Json, textAt } from "../../../core/json/json.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { credentialRefusal } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import type { Fault, Path } from "../schema/vet.ts";
 
 const mostTold = 10;

@@ -2,8 +2,8 @@
 
 import { digestOf } from "../../../core/json/digest.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
-import type { Manifests } from "../../../core/ports/manifests.ts";
 import { readJson } from "../../../core/json/read-json.ts";
+import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Registered } from "../registry.ts";
 import type { Fault } from "../schema/vet.ts";

@@ -1,8 +1,8 @@
 // One manifest in DataOS's form: what operators and resources have in common.
 import type { JsonObject } from "../../../core/json/json.ts";
-import { oneLine } from "../../../core/text/one-line.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
 import { credentialIn, loadValidation, refusalFor } from "./faults.ts";
 
 export const nameSchema = { type: "string", maxLength: 48, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" };

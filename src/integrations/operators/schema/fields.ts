@@ -1,11 +1,11 @@
 // A schema as the fields of a form, and people's KEY=VALUE words as a spec.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
+import type { FormField } from "../../../core/ports/surface.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import type { FormField } from "../../../core/ports/surface.ts";
-import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { textField } from "../words.ts";
 import { referredTo } from "./vet.ts";
 

@@ -2,8 +2,8 @@
 
 import { runInNewContext } from "node:vm";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { mapInSlices, ownTurn } from "../../../core/async/turns.ts";
+import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { faultsIn } from "./faults.ts";
 import { compiled, PatternBudget } from "./patterns.ts";
 import { type Fault, patternsOf, vet } from "./vet.ts";

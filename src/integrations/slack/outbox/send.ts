@@ -2,8 +2,8 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
-import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
+import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
 import type { Reached } from "../connect.ts";
 import { failureOf } from "../failure.ts";
 import { passMessage } from "../gate.ts";

@@ -1,6 +1,7 @@
 // Sends outbox rows in order and at Slack's pace. It retries during an outage, and reports each row that it drops.
-import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
+
 import type { OutboxReads } from "../../../core/ports/store.ts";
+import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
 import type { Reached } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { within } from "../within.ts";

@@ -1,7 +1,8 @@
 // A Slack message as plain text without secrets, whether a person, an app or a webhook wrote it.
-import { credentialKinds } from "../../../core/secrets/credentials.ts";
+
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/rooms.ts";
+import { credentialKinds } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { unescapeText } from "./decode-message.ts";
 

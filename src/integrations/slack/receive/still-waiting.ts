@@ -1,7 +1,8 @@
 // First words while a source is slow: one line that names it. The answer follows as usual.
+
+import { type OnWait, watchWaits } from "../../../core/async/waiting.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
-import { type OnWait, watchWaits } from "../../../core/async/waiting.ts";
 import { within } from "../within.ts";
 
 /** With its way to Slack, the line is there within a second of the command. */

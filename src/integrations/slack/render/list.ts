@@ -1,6 +1,7 @@
 // Lists in a message: as many rows as there is room for, and how many more there are.
-import { sentence } from "../../../core/verbs/command-text.ts";
+
 import type { List, Part, Piece } from "../../../core/messages/message.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
 
 /** More than this nobody reads on a phone. */
 export const mostRows = 20;

@@ -3,8 +3,8 @@
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json/json.ts";
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
-import { type FieldKind, type Form, fieldKinds } from "../../../core/ports/surface.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
+import { type FieldKind, type Form, fieldKinds } from "../../../core/ports/surface.ts";
 import { limits } from "./limits.ts";
 
 export interface VoteMemo {

@@ -1,8 +1,9 @@
 // A refusal as a message: what is wrong, what to do instead, and the choices that would be right.
-import { sentence } from "../../../core/verbs/command-text.ts";
+
 import type { Message, Part } from "../../../core/messages/message.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
 
 export function refusalMessage(refusal: Refusal): Message {
   const parts: Part[] = [{ kind: "text", icon: "stop", text: sentence(refusal.message) }];

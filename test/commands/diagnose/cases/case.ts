@@ -1,6 +1,7 @@
 // One trouble as facts, and beside it what looks alike and is none.
-import type { KubeObject } from "../../../../src/core/kube/kube.ts";
+
 import type { Facts } from "../../../../src/commands/diagnose/facts.ts";
+import type { KubeObject } from "../../../../src/core/kube/kube.ts";
 
 export interface Case {
   /** The slug that must come first. */

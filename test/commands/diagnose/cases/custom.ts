@@ -1,6 +1,6 @@
 // What operators say of their objects, and containers at their CPU limit.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
-import type { Signalled } from "../../../../src/commands/diagnose/facts.ts";
+import type { Signalled } from "../../../../src/core/ports/signals.ts";
 import { ago, crashing, deployment, event, factsOf, object, pod, replicaSet } from "../objects.ts";
 import type { Case } from "./case.ts";
 

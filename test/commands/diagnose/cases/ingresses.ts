@@ -1,7 +1,8 @@
 // Ingresses, their certificates, and who makes these.
+
+import type { Certificate } from "../../../../src/commands/diagnose/facts.ts";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
-import type { Certificate } from "../../../../src/commands/diagnose/facts.ts";
 import { ago, deployment, factsOf, now, object, pod, replicaSet, service, waiting } from "../objects.ts";
 import type { Case } from "./case.ts";
 

@@ -1,7 +1,8 @@
 // Spark applications that fail or do not start.
+
+import type { Facts } from "../../../../src/commands/diagnose/facts.ts";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
-import type { Facts } from "../../../../src/commands/diagnose/facts.ts";
 import { ago, event, factsOf, object } from "../objects.ts";
 import type { Case } from "./case.ts";
 

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { startSampleCluster } from "../../../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
-import { systemClock } from "../../../../src/core/time/system-clock.ts";
-import { expiresAfterAnnotation, grantLabel } from "../../../../src/core/records/access.ts";
 import type { Log } from "../../../../src/core/ports/log.ts";
+import { expiresAfterAnnotation, grantLabel } from "../../../../src/core/records/access.ts";
+import { systemClock } from "../../../../src/core/time/system-clock.ts";
+import { reapOnce, startReaper } from "../../../../src/features/access/reaper/reap.ts";
 import { connect } from "../../../../src/integrations/kubernetes/connect.ts";
 import { GrantObjects } from "../../../../src/integrations/kubernetes/grant-objects.ts";
-import { reapOnce, startReaper } from "../../../../src/features/access/reaper/reap.ts";
 import { temporaryDirectory } from "../../../store/samples.ts";
 
 const day = 86_400_000;

@@ -5,9 +5,9 @@ import { request as forward } from "node:http";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
-import { at, type Json, type JsonObject, numberAt } from "../../../../src/core/json/json.ts";
-import type { Answering } from "../../../../src/core/http/route.ts";
 import { serveWeb } from "../../../../src/app/server/serve.ts";
+import type { Answering } from "../../../../src/core/http/route.ts";
+import { at, type Json, type JsonObject, numberAt } from "../../../../src/core/json/json.ts";
 import type { Ending } from "../../../support/town.ts";
 
 export const cli = join(import.meta.dirname, "..", "..", "..", "..", "src", "cli.ts");

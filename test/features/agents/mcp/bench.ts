@@ -1,14 +1,14 @@
 // `/mcp` on a listener of its own, before a desk that answers what a test tells it to.
 import { randomBytes } from "node:crypto";
+import { serveWeb } from "../../../../src/app/server/serve.ts";
 import { verbs } from "../../../../src/commands/index.ts";
-import { type AgentScope, agentScopes } from "../../../../src/core/records/agent.ts";
-import { digestOf } from "../../../../src/core/json/digest.ts";
+import { type AgentScope, agentScopes } from "../../../../src/core/config/agent-oauth.ts";
 import type { RequestId } from "../../../../src/core/ids.ts";
+import { digestOf } from "../../../../src/core/json/digest.ts";
 import { message } from "../../../../src/core/messages/message.ts";
 import type { AgentCall, AgentDesk, PlanView } from "../../../../src/core/ports/agents.ts";
 import { type EndpointSettings, mcpEndpoint } from "../../../../src/features/agents/mcp/endpoint.ts";
 import { rejection } from "../../../../src/features/agents/mcp/gate.ts";
-import { serveWeb } from "../../../../src/app/server/serve.ts";
 import { silent } from "../../../store/samples.ts";
 import { HandClock } from "../../../support/hand-clock.ts";
 import type { Speaker } from "../../../support/mcp.ts";

@@ -1,10 +1,11 @@
 // What each act of a person makes of a follow-up. The state of its incident does not matter.
 
-import type { FollowUp, PlacedFollowUp } from "../../../../core/records/follow-up.ts";
-import type { Incident } from "../../../../core/records/incident.ts";
 import type { PersonRef } from "../../../../core/person.ts";
-import type { FollowUpAct, NewFollowUp } from "../follow-ups-port.ts";
+import type { FollowUp } from "../../../../core/records/follow-up.ts";
+import type { PlacedFollowUp } from "../../../../core/records/follow-up-listing.ts";
+import type { Incident } from "../../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
+import type { FollowUpAct, NewFollowUp } from "../follow-ups-port.ts";
 import type { Occasion } from "../step.ts";
 import { dueText, readDue } from "./dates.ts";
 import { followUpId } from "./words.ts";

@@ -1,12 +1,13 @@
 // A follow-up in Slack and in a tracker.
 
-import { sentence } from "../../../../core/verbs/command-text.ts";
-import type { PlacedFollowUp } from "../../../../core/records/follow-up.ts";
-import type { Incident, IncidentsConfig } from "../../../../core/records/incident.ts";
 import { bold, type Message, message, type Part, type Text } from "../../../../core/messages/message.ts";
+import { buttonRow } from "../../../../core/messages/notice.ts";
 import type { TicketDraft } from "../../../../core/ports/tracker.ts";
+import type { PlacedFollowUp } from "../../../../core/records/follow-up-listing.ts";
+import type { Incident, IncidentsConfig } from "../../../../core/records/incident.ts";
+import { sentence } from "../../../../core/verbs/command-text.ts";
 import type { Occasion } from "../step.ts";
-import { buttonRow, commandButton } from "../words.ts";
+import { commandButton } from "../words.ts";
 import { dueText } from "./dates.ts";
 
 export const followUpId = ({ incident, followUp }: PlacedFollowUp): string => `${incident.id}.${followUp.number}`;

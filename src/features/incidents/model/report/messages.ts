@@ -1,7 +1,8 @@
 // A version of a report as a message with its files.
-import type { ReportVersion } from "../../../../core/records/incident-report.ts";
+
 import type { Message } from "../../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../../core/messages/message.ts";
+import type { ReportVersion } from "../../../../core/records/incident-report.ts";
 import type { ShownReport } from "../reports-port.ts";
 import { headline } from "../words.ts";
 import { plotName, plotText } from "./plots.ts";

@@ -1,6 +1,7 @@
 // The plots of a report: their names, what they show in words, and the one over the whole incident.
-import type { Incident } from "../../../../core/records/incident.ts";
+
 import type { Picture } from "../../../../core/messages/picture.ts";
+import type { Incident } from "../../../../core/records/incident.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
 import { zonedText } from "../words.ts";
 

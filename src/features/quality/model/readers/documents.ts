@@ -1,9 +1,9 @@
 // The JSON objects among the lines of a log, as Python writes them. Linear in the log's length.
 
+import { timeSlices } from "../../../../core/async/turns.ts";
 import { isJsonObject, type JsonObject } from "../../../../core/json/json.ts";
 import { jsonLimits } from "../../../../core/json/read-json.ts";
 import { readLargeJson } from "../../../../core/json/read-large-json.ts";
-import { timeSlices } from "../../../../core/async/turns.ts";
 import { withoutColours } from "../../../../core/text/without-colours.ts";
 
 export interface Documents {

@@ -1,9 +1,9 @@
 // From a Job's log to its result. Whatever is not a whole result of this very run is trouble.
 
+import { mapInSlices } from "../../../../core/async/turns.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../../core/records/quality.ts";
 import { redact } from "../../../../core/secrets/secrets.ts";
-import { mapInSlices } from "../../../../core/async/turns.ts";
 import { dbt } from "./dbt.ts";
 import { documentsIn } from "./documents.ts";
 import { greatExpectations } from "./great-expectations.ts";

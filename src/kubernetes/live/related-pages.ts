@@ -1,9 +1,9 @@
 // Links to pages of outside systems that show the target around the time of the trouble. Nothing is asked for them.
-import { mixedWarning, viewOf } from "../../../core/config/cluster-scope.ts";
-import type { Part, Text } from "../../../core/messages/message.ts";
-import type { Target } from "../../../core/verbs/params.ts";
-import type { PagePlace } from "../../../core/ports/pages.ts";
-import type { Systems } from "../../../core/ports/systems.ts";
+import { mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import type { Part, Text } from "../../core/messages/message.ts";
+import type { PagePlace } from "../../core/ports/pages.ts";
+import type { Systems } from "../../core/ports/systems.ts";
+import type { Target } from "../../core/verbs/params.ts";
 
 export interface Page {
   readonly title: string;

@@ -1,12 +1,13 @@
-// What verbs may ask about access for a time: the catalogue, the grants, and ending or shortening them.
-import type { AccessConfig, EndedHow, Grant, TemporaryThing } from "../records/access.ts";
-import type { RequestId } from "../ids.ts";
-import type { Person } from "../person.ts";
-import type { Refusal } from "../refusal.ts";
-import type { Request } from "../records/request.ts";
-import type { AccessTargets } from "./access-targets.ts";
-import type { ClusterNames } from "./clusters.ts";
-import type { GrantFilter } from "./store.ts";
+// The port through which verbs read and end temporary access.
+
+import type { RequestId } from "../../../core/ids.ts";
+import type { ClusterNames } from "../../../core/kube/access.ts";
+import type { Person } from "../../../core/person.ts";
+import type { AccessTargets } from "../../../core/ports/access-targets.ts";
+import type { GrantFilter } from "../../../core/ports/store.ts";
+import type { AccessConfig, EndedHow, Grant, TemporaryThing } from "../../../core/records/access.ts";
+import type { Request } from "../../../core/records/request.ts";
+import type { Refusal } from "../../../core/refusal.ts";
 
 export interface Grants {
   readonly catalogue: AccessConfig;
@@ -30,4 +31,10 @@ export interface Grants {
 export interface EndSaid {
   readonly how: Extract<EndedHow, "revoked" | "done">;
   readonly reason: string | null;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly grants: Grants;
+  }
 }

@@ -1,14 +1,13 @@
 // What outside systems say about a target, each within its time; who does not answer is named.
 
-import { formatUnknownCluster } from "../../../core/config/cluster-scope.ts";
-import type { Target } from "../../../core/verbs/params.ts";
-import type { Ports } from "../../../core/ports/index.ts";
-import type { Signal, SignalPlace } from "../../../core/ports/signals.ts";
-import type { SignalServer } from "../../../core/ports/systems.ts";
-import { isRefusal } from "../../../core/refusal.ts";
-import { waitingFor } from "../../../core/async/waiting.ts";
-import type { Signalled } from "../facts.ts";
-import { podsOf } from "../../../kubernetes/pod-names.ts";
+import { waitingFor } from "../../core/async/waiting.ts";
+import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import type { Signal, Signalled, SignalPlace } from "../../core/ports/signals.ts";
+import type { SignalServer } from "../../core/ports/systems.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { podsOf } from "../pod-names.ts";
 
 export interface Told {
   readonly signals: readonly Signalled[];

@@ -1,13 +1,13 @@
-// A runbook's step with a gate waits until that is open. The gate is read again right before the step's request starts.
+// Refuses to start a runbook's step while the quality gate that it waits for is closed.
 import type { Person } from "../../core/person.ts";
 import { datasetIn } from "../../core/records/quality.ts";
-import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Request } from "../../core/records/request.ts";
-import { checksPort } from "../checks/port.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { approvalOf } from "../runbooks/approval-of.ts";
-import { datasetNamed, readGate } from "./gate.ts";
+import { checksPort } from "../checks/port.ts";
+import { datasetNamed, readGate } from "../quality/gate.ts";
+import { approvalOf } from "./approval-of.ts";
 
 /** null while it is open; `gate-closed` where waiting may open it. The policy is asked as if the person typed `quality`. */
 export async function whyClosed(deps: Deps, person: Person, dataset: string): Promise<Refusal | null> {

@@ -1,0 +1,27 @@
+// Lists the features, in the order in which their hooks run.
+import type { Feature } from "../dispatch/feature.ts";
+import { accessFeature } from "../features/access/index.ts";
+import { accessReviewsFeature } from "../features/access-reviews/index.ts";
+import { agentsFeature } from "../features/agents/index.ts";
+import { approvalServiceFeature } from "../features/approval-service/index.ts";
+import { canaryFeature } from "../features/canary/index.ts";
+import { checksFeature } from "../features/checks/index.ts";
+import { deploymentsFeature } from "../features/deployments/index.ts";
+import { incidentsFeature } from "../features/incidents/index.ts";
+import { qualityFeature } from "../features/quality/index.ts";
+import { runbooksFeature } from "../features/runbooks/index.ts";
+import { upgradesFeature } from "../features/upgrades/index.ts";
+
+export const features: readonly Feature[] = [
+  accessFeature,
+  accessReviewsFeature,
+  incidentsFeature,
+  runbooksFeature,
+  approvalServiceFeature,
+  agentsFeature,
+  deploymentsFeature,
+  checksFeature,
+  qualityFeature,
+  canaryFeature,
+  upgradesFeature,
+];

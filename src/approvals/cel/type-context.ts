@@ -1,0 +1,48 @@
+// Defines the context of a CEL type check, and the checks of constants that all its parts share.
+import { compilePattern } from "../policy/reason.ts";
+import type { Expr } from "./expression.ts";
+import { argumentDomains, type CelType, type Domain, text, typed } from "./types.ts";
+
+export interface TypeProblem {
+  readonly says: string;
+  readonly came?: string;
+  readonly known?: readonly string[];
+}
+
+/** A word that an expression compares with something out of a known list. */
+export interface AskedWord {
+  readonly domain: Domain;
+  readonly word: string;
+  readonly isTyped: boolean;
+}
+
+export interface Checking {
+  readonly scope: Readonly<Record<string, CelType>>;
+  readonly problem: (says: string, came?: string, known?: readonly string[]) => CelType;
+  readonly ask: (asked: AskedWord) => void;
+}
+
+/** Of a map: only the arguments have names that are known, and some of them values that are. */
+export function valueType({ exprKind }: Expr, key: string, { ask }: Checking): CelType {
+  if (exprKind.case !== "identExpr" || exprKind.value.name !== "args") return text;
+  ask({ domain: "argument", word: key, isTyped: true });
+  const domain = argumentDomains[key];
+  return domain === undefined ? text : typed(domain);
+}
+
+/** The texts that an expression is, written out: a word, or a list of words. */
+export function constantTexts({ exprKind }: Expr): readonly string[] {
+  if (exprKind.case === "listExpr") return exprKind.value.elements.flatMap(constantTexts);
+  if (exprKind.case !== "constExpr" || exprKind.value.constantKind.case !== "stringValue") return [];
+  return [exprKind.value.constantKind.value];
+}
+
+/** A pattern must be written out, so that it is read at load and not while somebody waits. */
+export function checkPattern(pattern: Expr | undefined, { problem }: Checking): void {
+  const [text] = pattern?.exprKind.case === "constExpr" ? constantTexts(pattern) : [];
+  if (text === undefined) problem("the pattern of matches must be written out as a text");
+  else {
+    const compiled = compilePattern(text);
+    if (compiled.kind === "bad") problem(`“${text}” is not a pattern in RE2 syntax: ${compiled.says}`);
+  }
+}

@@ -1,0 +1,55 @@
+// Checks whether a person may fetch the kubeconfig of a grant.
+
+import type { RequestId } from "../../core/ids.ts";
+import { isHuman, type Person } from "../../core/person.ts";
+import type { Grant } from "../../core/records/access.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+
+export function alreadyHandedOver({ id }: Grant, at: number): Refusal {
+  return refuse(
+    "already-handed-over",
+    `You already got the kubeconfig of ${id} at ${utc(at)}. It is shown only once.`,
+    `If you lost it, end this access and request it again: \`/ops revoke ${id}\``,
+  );
+}
+
+export function over(grant: Grant): Refusal {
+  const at = grant.endedAt === null ? "" : ` at ${utc(grant.endedAt)}`;
+  return refuse("grant-over", `${grant.id} ended${at}: ${grant.says}`, seeGrants);
+}
+
+export const seeGrants = "See what is active: `/ops grants`";
+
+function utc(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
+export interface HandedOver {
+  readonly fileName: string;
+  /** Holds the token. */
+  readonly kubeconfig: string;
+  /** When the token ends, as the cluster says. */
+  readonly expiresAt: number;
+}
+
+/** Why this person can't fetch its kubeconfig now, or null. */
+export function whyNoHandOver(grant: Grant, to: Person, now: number): Refusal | null {
+  if (!isHuman(to, grant.beneficiary.human))
+    return refuse(
+      "not-yours",
+      `You can't get the kubeconfig of ${grant.id}: it belongs to ${grant.beneficiary.name}.`,
+      "See your own access: `/ops grants`",
+    );
+  if (grant.state === "ended") return over(grant);
+  if (grant.state !== "active")
+    return refuse("grant-over", `${grant.id} is ${grant.state}: ${grant.says}.`, "See what is active: `/ops grants`");
+  if (grant.credential !== "token")
+    return refuse("wrong-kind", `${grant.id} has no kubeconfig of its own.`, "Use your own kubeconfig.");
+  if (grant.handedOverAt !== null) return alreadyHandedOver(grant, grant.handedOverAt);
+  if (now < (grant.endsAt ?? 0)) return null;
+  return refuse("grant-over", `${grant.id} has expired.`, "Request the access again. How: `/ops help grant`");
+}
+
+export function noSuchGrant(id: RequestId): Refusal {
+  return refuse("no-such-grant", `There is no grant ${id}.`, "See the active and planned ones: `/ops grants`");
+}

@@ -1,0 +1,20 @@
+// The configuration of the issue tracker that gets follow-ups.
+import type { JsonObject } from "../json/json.ts";
+
+export const trackerKinds = ["github", "gitlab", "jira-cloud", "jira-data-center"] as const;
+
+export interface TrackerSettings {
+  readonly kind: (typeof trackerKinds)[number];
+  readonly project: string;
+  readonly labels: readonly string[];
+  readonly issueType?: string;
+  readonly fields?: JsonObject;
+  readonly page?: string;
+}
+
+export interface TrackerConfig extends TrackerSettings {
+  readonly url: string;
+  readonly tokenEnv?: string;
+  readonly caFile?: string;
+  readonly allowPrivateNetwork: boolean;
+}

@@ -1,0 +1,16 @@
+// The port that checks the OAuth tokens of agents.
+import type { AgentScope } from "../config/agent-oauth.ts";
+import type { Route, WebResponse } from "../http/route.ts";
+import type { Subject } from "../person.ts";
+import type { Bearer } from "./agents.ts";
+
+export interface ResourceServer {
+  /** The metadata. */
+  readonly routes: Route[];
+  /** Who asks, or the whole answer: it has `status`. With `query`, a token in the address is refused even beside a good header. */
+  bearerOf(headers: ReadonlyMap<string, string>, query?: URLSearchParams): Promise<Bearer | WebResponse>;
+  lacksScope(scope: AgentScope): WebResponse;
+}
+
+/** The member id of the Slack account that is linked with a sign-in; null for none. */
+export type AccountOf = (subject: Subject) => string | null;

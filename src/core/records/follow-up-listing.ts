@@ -1,0 +1,9 @@
+// Pairs a follow-up with its incident, for lists.
+
+import type { FollowUp } from "./follow-up.ts";
+import type { Incident } from "./incident.ts";
+
+export interface PlacedFollowUp {
+  readonly incident: Incident;
+  readonly followUp: FollowUp;
+}

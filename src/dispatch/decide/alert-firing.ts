@@ -1,0 +1,38 @@
+// Checks whether the trusted alert that gives an incident its powers still fires.
+
+import type { AlertSource } from "../../core/ports/signals.ts";
+import { fingerprintOf } from "../../core/records/alert.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../deps.ts";
+
+/** Without an Alertmanager to ask, an alert gives powers this long after its last delivery. */
+const trustedForMs = 3_600_000;
+
+export function alertSources({ systems }: Pick<Deps, "systems">): readonly (AlertSource & { readonly key: string })[] {
+  return systems
+    .signals()
+    .flatMap(({ key, signals: { source } }) => (source === undefined ? [] : [{ ...source, key }]));
+}
+
+/** Why the alert of this name is not known to fire now, to follow "but"; null while it is. */
+export async function whyNotFiring(
+  deps: Pick<Deps, "systems" | "clock" | "store">,
+  { id, truncatedGroups = [] }: Incident,
+  name: string,
+): Promise<string | null> {
+  const known = (await deps.store.incidents.alertsOf(id)).filter(({ isFiring }) => isFiring);
+  const sources = alertSources(deps);
+  if (sources.length === 0) {
+    if (truncatedGroups.length > 0) return "its end may be missing from a truncated delivery";
+    const isRecent = known.some((one) => one.name === name && deps.clock.now() - one.heardAt < trustedForMs);
+    return isRecent ? null : "no delivery has confirmed it in the last hour";
+  }
+  const fingerprints = new Set(known.map(fingerprintOf));
+  // Only fingerprints are compared, so no cluster is read.
+  const lists = await Promise.all(sources.map((source) => source.firing([], name)));
+  if (lists.some((list) => !isRefusal(list) && list.some((one) => fingerprints.has(fingerprintOf(one))))) return null;
+  return lists.some(isRefusal)
+    ? "Alertmanager can't be asked whether it still fires"
+    : "Alertmanager does not list it as firing";
+}

@@ -1,0 +1,64 @@
+// Keeps a request from starting when the incidents that its decision relied on have changed or ended.
+
+import { asksAboutIncidents } from "../../approvals/policy/match-incident.ts";
+import type { IncidentReads } from "../../core/ports/incidents.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing, mostOngoing, ongoingStates } from "../../core/records/incident.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { refuse } from "../../core/refusal.ts";
+import type { Deps } from "../deps.ts";
+
+export function ongoingIncidents({ incidents }: { readonly incidents: IncidentReads }): Promise<readonly Incident[]> {
+  // Reopened ones can exceed the limit for new ones.
+  return incidents.list({ states: ongoingStates, limit: 5 * mostOngoing });
+}
+
+type Reading = { readonly incidents: IncidentReads };
+
+/** The incident itself, or the one that it was merged into. */
+export async function survivorOf(store: Reading, id: string): Promise<Incident | null> {
+  const incident = await store.incidents.get(id);
+  return incident === null || incident.mergedInto === null ? incident : survivorOf(store, incident.mergedInto);
+}
+
+/** The incident with which the plan's grant or silence will end. A request made after the resolution keeps its own time. */
+export async function endsWithOf(deps: Deps, plan: Plan, incident: string | undefined): Promise<string | undefined> {
+  if (incident === undefined) return undefined;
+  const canEnd = plan.changes.some(
+    (one) => one.kind === "effect" && deps.effects.get(one.system)?.open(one, "")?.ending !== undefined,
+  );
+  if (plan.access?.kind !== "grant" && !canEnd) return undefined;
+  const survivor = await survivorOf(deps.store, incident);
+  return survivor !== null && isOngoing(survivor) ? survivor.id : undefined;
+}
+
+export function powersKey({ id, state, severity, severityBy, service }: Incident): string {
+  return JSON.stringify([id, state, severity, severityBy, service]);
+}
+
+/** Call it before deciding, and its answer in the transaction that claims: nothing starts on incidents that changed in between. */
+export async function incidentGuard(
+  deps: Pick<Deps, "policy" | "store">,
+  { endsWith }: Pick<Request, "endsWith">,
+): Promise<(tx: Reading) => Promise<Refusal | null>> {
+  const keyIn = async (store: Reading) =>
+    asksAboutIncidents(deps.policy()) ? (await ongoingIncidents(store)).map(powersKey).join() : "";
+  const before = await keyIn(deps.store);
+  return async (tx) => {
+    const incident = endsWith === undefined ? null : await survivorOf(tx, endsWith);
+    if (incident !== null && !isOngoing(incident))
+      return refuse(
+        "grant-over",
+        `It ends with ${incident.id}, which is resolved.`,
+        "If you still need it, request it again.",
+      );
+    if ((await keyIn(tx)) === before) return null;
+    return refuse(
+      "busy",
+      "An incident changed just now.",
+      "Your request is being checked again. You don't need to do anything.",
+    );
+  };
+}

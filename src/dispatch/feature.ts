@@ -1,0 +1,164 @@
+// Defines a feature: the closed list of hooks through which the kernel calls code that it does not import.
+
+import type { Holder } from "../approvals/lifecycle/events.ts";
+import type { Config } from "../core/config/config.ts";
+import type { Answering, Route } from "../core/http/route.ts";
+import type { RequestId } from "../core/ids.ts";
+import type { Json } from "../core/json/json.ts";
+import type { ObjectRef } from "../core/kube/kube.ts";
+import type { Message, Part } from "../core/messages/message.ts";
+import type { Person } from "../core/person.ts";
+import type { Question } from "../core/policy/question.ts";
+import type { GoalOutcome } from "../core/ports/clusters.ts";
+import type { Effect, EffectSystem } from "../core/ports/effects.ts";
+import type { Ports } from "../core/ports/index.ts";
+import type { JobHandler } from "../core/ports/jobs.ts";
+import type { AccountOf, ResourceServer } from "../core/ports/resource-server.ts";
+import type { ChatEvent } from "../core/ports/rooms.ts";
+import type { Tx } from "../core/ports/store.ts";
+import type { JobKind } from "../core/ports/stored-jobs.ts";
+import type { TemporaryThing } from "../core/records/access.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
+import type { EffectChange, Goal, PlannedSetting } from "../core/records/plan.ts";
+import type { ProcedureChange } from "../core/records/procedure.ts";
+import type { Request } from "../core/records/request.ts";
+import type { TimedChange } from "../core/records/timed.ts";
+import type { Refusal } from "../core/refusal.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
+import type { Deps } from "./deps.ts";
+import type { Acting, CutShort, Handling, One, PortsFor, Stepped, Understood } from "./handling.ts";
+
+type Done = Promise<void>;
+
+/**
+ * Every hook is optional. Hooks run in the order of the list in `app/features.ts`. A hook that gets `tx` runs inside the kernel's
+ * transaction, so it must not touch anything outside the store.
+ */
+export interface Feature {
+  /** The name of its folder. */
+  readonly name: string;
+
+  /** Called once. The result gives one person's ports for one verb. A feature adds its port to `Ports` by declaration merging. */
+  readonly ports?: (handling: Handling) => (...forVerb: Parameters<PortsFor>) => Partial<Ports>;
+  /** Wraps those of its ports that return requests, so that a read leaves out the private ones. */
+  readonly privatePorts?: { readonly [K in keyof Ports]?: (port: Ports[K], filter: PrivacyFilter) => Ports[K] };
+  /** Verbs that stored requests can have, but that nobody can type. */
+  readonly internalVerbs?: readonly AnyAction[];
+  readonly jobs?: { readonly [K in JobKind]?: FeatureJob };
+  /** Called once. Throws where the configuration can't work, which stops the start. */
+  readonly serve?: (context: ServeContext) => Served;
+
+  /** Finishes what an earlier process left. */
+  readonly start?: (deps: Deps) => Done;
+  /** Called at the start, and after each accepted change of the configuration. */
+  readonly onConfig?: (deps: Pick<Deps, "store" | "clock" | "systems" | "inForce">) => Done;
+
+  /** Adds facts that rules ask about. A missing fact never allows anything. */
+  readonly facts?: (deps: Deps, question: Question) => Promise<Question>;
+  /** Can only refuse. Asked right before a request is claimed, and again when it resumes after a crash. */
+  readonly checkStart?: (deps: Deps, request: Request) => Promise<Refusal | null>;
+  /** A request was stored in a new state. In a transition it runs before the audit records; for a new request, after them. */
+  readonly onTransition?: (deps: Deps, tx: Tx, request: Request) => Done;
+  /** The audit records of a request's step were appended. */
+  readonly onRecorded?: (deps: Deps, tx: Tx, request: Request, records: readonly AuditRecord[]) => Done;
+  /** Somebody cancelled the request. */
+  readonly onCancel?: (deps: Deps, tx: Tx, request: Request, by: Person) => Done;
+  /** An approved request changed one of the bot's own settings. */
+  readonly onSetting?: (deps: Deps, tx: Tx, request: Request, change: ChangedSetting) => Done;
+
+  /** Runs before each change of a plan. Any result but null ends the execution. */
+  readonly beforeChange?: (acting: Acting, request: Request, next: NextChange) => Promise<CutShort | null>;
+  /** Executes a kind of change that the kernel can't. A change without an executor fails. */
+  readonly changes?: {
+    readonly procedure?: (acting: Acting, request: Request, one: One<ProcedureChange>) => Promise<Stepped | CutShort>;
+  };
+  /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
+  readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
+  /** Returns an outside system that the feature itself stands for. */
+  readonly effectSystem?: (deps: Deps, key: string) => EffectSystem | null;
+  /** Watches a kind of goal that the kernel can't. A goal without a watcher is never reached. */
+  readonly goals?: { readonly [K in keyof FeatureGoals]?: GoalWatcher<FeatureGoals[K]> };
+  /** Asked when all goals are reached. A refusal leaves the request unconfirmed; a function runs in the transaction that ends it. */
+  readonly confirm?: (deps: Deps, request: Request) => Promise<Refusal | InTransition | null>;
+  readonly timed?: TimedHooks;
+
+  /** Can replace the answer of a read. */
+  readonly afterRead?: (deps: Deps, read: Understood, answer: Message | Refusal) => Promise<Message | Refusal>;
+  /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
+  readonly onChatEvent?: (handling: Handling, event: ChatEvent) => Done;
+  /** Slack has refused a message to this channel for good. Can throw `TryLater`. */
+  readonly onUndelivered?: (deps: Deps, channelId: string) => Done;
+  /** Returns the parts at the top of App Home. `mayRead` asks the policy about a verb. */
+  readonly home?: (deps: Deps, mayRead: (verb: string) => boolean) => Promise<readonly Part[]>;
+  /** Lists what ends by itself, for `/ops temporary`. */
+  readonly temporary?: (deps: Deps) => Promise<readonly TemporaryThing[]>;
+}
+
+export type FeatureJob = (handling: Handling, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
+
+/** Leaves out what belongs to a private incident that the reader is not in. `idOf` gives the id of the item's request. */
+export interface PrivacyFilter {
+  one<T>(found: T | null, idOf: (one: T) => string): Promise<T | null>;
+  some<T>(all: readonly T[], idOf: (one: T) => string): Promise<readonly T[]>;
+}
+
+export interface ServeContext {
+  readonly handling: Handling;
+  readonly version: string;
+  /** The whole accepted configuration, as of now. */
+  readonly inForce: () => Config;
+  /** Reads the environment variables that the configuration names. */
+  readonly secrets: { readonly named?: (name: string) => string | undefined };
+  readonly resourceServer: ResourceServer;
+  readonly accountOf: AccountOf;
+}
+
+export interface Served {
+  readonly routes: readonly Route[];
+  /** For a path that needs the raw connection. It is asked before the routes, and stopped before the listener closes. */
+  readonly endpoint?: { readonly path: string; readonly answer: Answering; stop(): Done };
+}
+
+export interface ChangedSetting {
+  readonly setting: PlannedSetting;
+  readonly before: Json;
+  readonly after: Json;
+}
+
+export interface NextChange {
+  readonly index: number;
+  readonly holder: Holder;
+  /** The change may have been sent before a crash. */
+  readonly isResumed: boolean;
+}
+
+/** A refusal rolls the transition back. */
+export type InTransition = (tx: Tx, next: Request) => Promise<Refusal | null>;
+
+export interface FeatureGoals {
+  readonly procedure: Extract<Goal, { kind: "procedure" }>;
+  readonly canary: Extract<Goal, { kind: "canary" }>;
+  readonly access: Extract<Goal, { kind: "access" }>;
+  /** A Job that validates a dataset has ended. */
+  readonly validation: { readonly job: ObjectRef; readonly dataset: string; readonly ended: GoalOutcome };
+}
+
+export type GoalWatcher<G> = (
+  acting: Acting,
+  goal: G,
+  watch: { readonly request: Request; readonly signal: AbortSignal },
+) => Promise<GoalOutcome>;
+
+/** Hooks into temporary changes. The kernel undoes each one at its end, whatever these do. */
+export interface TimedHooks {
+  /** Runs at each poll before the change's end, and can end it early. */
+  readonly onPoll?: (deps: Deps, tx: Tx, timed: TimedChange) => Done;
+  /** Takes the place of the kernel's watch until the change ends. Returns null where the change is not this feature's. */
+  readonly watch?: (deps: Deps, timed: TimedChange) => Done | null;
+  /** The change has begun to end, has ended, or could not be undone. */
+  readonly onChange?: (tx: Tx, timed: TimedChange) => Done;
+  /** Posts a notice in place of the requester's channel. Returns false where it has no other place. */
+  readonly notify?: (deps: Deps, tx: Tx, timed: TimedChange, notice: Message) => Promise<boolean>;
+  /** Runs after each poll. Returns true while the feature still needs the record. */
+  readonly afterPoll?: (deps: Deps, timed: TimedChange) => Promise<boolean>;
+}

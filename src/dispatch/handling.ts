@@ -1,0 +1,95 @@
+// The types that dispatch and features share while they handle a command or execute a request.
+
+import type { Holder } from "../approvals/lifecycle/events.ts";
+import type { RequestId } from "../core/ids.ts";
+import type { Person } from "../core/person.ts";
+import type { Clusters } from "../core/ports/clusters.ts";
+import type { Ports } from "../core/ports/index.ts";
+import type { CommandInput } from "../core/ports/surface.ts";
+import type { PlannedChange } from "../core/records/plan.ts";
+import type { Request, StepRecord } from "../core/records/request.ts";
+import type { Refusal } from "../core/refusal.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
+import type { Asking } from "../core/verbs/context.ts";
+import type { Deps } from "./deps.ts";
+import type { Invoked } from "./parse/invoke.ts";
+import type { Parsed } from "./parse/parsed.ts";
+import type { PlaceContext } from "./parse/target-query.ts";
+import type { PersonRate } from "./rate.ts";
+
+/** What a verb is handed that this person asks for: the clusters are the person's, so no verb could act as anybody else. */
+export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" | "shows">) => Ports;
+
+/** The results that this process watches, and how to end it. */
+export type Watchers = Map<RequestId, { readonly abort: AbortController; readonly ended: Promise<void> }>;
+
+export interface Executing {
+  readonly deps: Deps;
+  readonly portsFor: PortsFor;
+  readonly watchers: Watchers;
+}
+
+/** An execution with its requester as they are now, and the clusters as that person, with the verb's role, sees them. */
+export interface Acting extends Executing {
+  /** A refusal when nobody knows the person any more, where clusters know the bot alone: then nothing is planned again. */
+  readonly requester: Person | Refusal;
+  readonly clusters: Clusters;
+}
+
+export type Carried =
+  | { readonly kind: "all-written" }
+  /** Ended with what is known; whatever came before this change is written. */
+  | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly says: string }
+  /** The runner stops: what was not begun yet is another's to do. */
+  | { readonly kind: "left" }
+  /** Another runner holds the request: nothing more is done or recorded here. */
+  | { readonly kind: "lost"; readonly says: string };
+
+/** What ends an execution before all is written, wherever in it. */
+export type CutShort = Extract<Carried, { readonly kind: "stopped" | "lost" }>;
+
+export interface One<C extends PlannedChange> {
+  readonly index: number;
+  readonly change: C;
+  readonly holder: Holder;
+  readonly known?: StepRecord | undefined;
+}
+
+export interface Handling extends Executing {
+  readonly reads: ReadLog;
+  readonly commandRate: PersonRate;
+  /** Kinds of credentials that a text holds outside of Secret objects; never the values. */
+  readonly credentialsIn: (text: string) => Promise<readonly string[]>;
+}
+
+export interface Understood {
+  readonly input: CommandInput;
+  readonly person: Person;
+  /** As this person may use them. */
+  readonly ports: Ports;
+  readonly parsed: Parsed;
+  readonly invoked: Invoked;
+  readonly asking: Asking;
+  readonly context: PlaceContext;
+}
+
+export interface ReadNote {
+  readonly userId: string;
+  readonly agent: string | undefined;
+  readonly verb: string;
+  readonly channel: string;
+  readonly outcome: "ok" | "refused";
+  readonly at: number;
+}
+
+export interface ReadLog {
+  note(person: Person, verb: string, channel: string, outcome: ReadNote["outcome"]): void;
+  /** Writes what is gathered; called by a timer, when full, and before a clean end. */
+  flush(): Promise<void>;
+}
+
+/** One change of the plan is made and recorded. */
+export interface Stepped {
+  readonly kind: "stepped";
+  readonly request: Request;
+}

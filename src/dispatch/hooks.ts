@@ -1,0 +1,92 @@
+// Calls those hooks of features whose results must be combined. A missing feature fails closed.
+
+import type { Question } from "../core/policy/question.ts";
+import type { Tx } from "../core/ports/store.ts";
+import type { ProcedureChange } from "../core/records/procedure.ts";
+import type { Request } from "../core/records/request.ts";
+import type { TimedChange } from "../core/records/timed.ts";
+import type { Refusal } from "../core/refusal.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
+import type { Deps } from "./deps.ts";
+import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
+import type { Acting, CutShort, One, Stepped } from "./handling.ts";
+
+type WithFeatures = Pick<Deps, "features">;
+
+/** Finds the verb of a stored request. */
+export function verbOf({ verbs, features }: Pick<Deps, "verbs" | "features">, name: string): AnyAction | undefined {
+  return verbs.get(name) ?? features.flatMap((one) => one.internalVerbs ?? []).find((one) => one.name === name);
+}
+
+export async function withFacts(deps: Deps, question: Question): Promise<Question> {
+  let known = question;
+  for (const { facts } of deps.features) if (facts !== undefined) known = await facts(deps, known);
+  return known;
+}
+
+/** Returns the first feature's refusal, or null. */
+export async function checkStart(deps: Deps, request: Request): Promise<Refusal | null> {
+  for (const feature of deps.features) {
+    const refusal = (await feature.checkStart?.(deps, request)) ?? null;
+    if (refusal !== null) return refusal;
+  }
+  return null;
+}
+
+export async function onTransition(deps: Deps, tx: Tx, request: Request): Promise<void> {
+  for (const feature of deps.features) await feature.onTransition?.(deps, tx, request);
+}
+
+export async function beforeChange(acting: Acting, request: Request, next: NextChange): Promise<CutShort | null> {
+  for (const feature of acting.deps.features) {
+    const cutShort = (await feature.beforeChange?.(acting, request, next)) ?? null;
+    if (cutShort !== null) return cutShort;
+  }
+  return null;
+}
+
+export async function executeInFeature(
+  acting: Acting,
+  request: Request,
+  one: One<ProcedureChange>,
+): Promise<Stepped | CutShort> {
+  const { kind } = one.change;
+  const executor = firstOf(acting.deps, ({ changes }) => changes?.[kind]);
+  if (executor !== undefined) return executor(acting, request, one);
+  return { kind: "stopped", outcome: "failed", says: `This bot has no feature that executes a “${kind}” change.` };
+}
+
+export function goalWatcher<K extends keyof FeatureGoals>(deps: WithFeatures, kind: K): GoalWatcher<FeatureGoals[K]> {
+  const says = `This bot has no feature that checks a “${kind}” result.`;
+  return firstOf(deps, ({ goals }) => goals?.[kind]) ?? (async () => ({ kind: "aborted", says }));
+}
+
+/** Returns the first feature's refusal, or all that must be stored together with "done". */
+export async function confirmResult(deps: Deps, request: Request): Promise<Refusal | InTransition> {
+  const steps: InTransition[] = [];
+  for (const feature of deps.features) {
+    const confirmed = (await feature.confirm?.(deps, request)) ?? null;
+    if (typeof confirmed === "function") steps.push(confirmed);
+    else if (confirmed !== null) return confirmed;
+  }
+  return async (tx, next) => {
+    for (const step of steps) {
+      const refusal = await step(tx, next);
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  };
+}
+
+export async function onTimedChange({ features }: WithFeatures, tx: Tx, timed: TimedChange): Promise<void> {
+  for (const feature of features) await feature.timed?.onChange?.(tx, timed);
+}
+
+/** Asks the features in order, until one has an answer. */
+export function firstOf<T>({ features }: WithFeatures, ask: (one: Feature) => T | null | undefined): T | undefined {
+  for (const feature of features) {
+    const answer = ask(feature);
+    if (answer !== null && answer !== undefined) return answer;
+  }
+  return undefined;
+}

@@ -1,0 +1,16 @@
+// Defines a parsed command, and the table of verbs that it is parsed against.
+import type { AnyAction } from "../../core/verbs/action.ts";
+
+export interface Parsed {
+  readonly action: AnyAction;
+  /** Parameter → text as typed. Switches that were given hold "". */
+  readonly typed: Readonly<Record<string, string>>;
+  readonly reason: string | null;
+  readonly dryRun: boolean;
+  readonly share: boolean;
+  /** kubectl's `--cluster` and `-n`, for targets that leave them out. */
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+}
+
+export type Verbs = ReadonlyMap<string, AnyAction>;

@@ -1,0 +1,24 @@
+// Defines what is known about a target before it is resolved.
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { TargetSpec } from "../../core/verbs/params.ts";
+
+/** What the place where it was said adds to what was said. */
+export interface PlaceContext {
+  /** The objects that the thread is about. */
+  readonly objects: readonly ObjectRef[];
+  /** The incident's, as a target is typed. */
+  readonly service?: string;
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+}
+
+export interface Wanted {
+  readonly verb: string;
+  readonly text: string | undefined;
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+  readonly spec: TargetSpec;
+  readonly context: PlaceContext;
+  /** The whole command with the target left open, for choices. */
+  readonly commandWith: (target: string) => string;
+}

@@ -1,0 +1,25 @@
+// Checks that a requester may create the ServiceAccount token that a grant would hand out.
+import { type Call, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { type Change, type Draft, objectChanges } from "../../core/records/plan.ts";
+import type { Refusal } from "../../core/refusal.ts";
+
+/** Whether whoever asks may have the token made once it is approved; null when they may, or when none is given. */
+export async function whyNoToken(
+  clusters: Clusters,
+  draft: Pick<Draft, "access" | "changes">,
+): Promise<Refusal | null> {
+  const account = draft.access?.credential === "token" ? objectOf(draft.changes, "ServiceAccount") : undefined;
+  if (account === undefined) return null;
+  const call: Call = {
+    ...{ method: "POST", path: `${pathOf(account)}/token`, query: {}, contentType: "application/json" },
+    ...{ body: null, guard: "create" },
+  };
+  return (await clusters.get(account.cluster)?.mayWrite(call)) ?? null;
+}
+
+export function objectOf(changes: readonly Change[], kind: string): ObjectRef | undefined {
+  return objectChanges(changes)
+    .map(({ object }) => object)
+    .find((one) => one.kind.kind === kind);
+}

@@ -1,0 +1,36 @@
+// Checks whether a person is a member of a private incident, and so may know of it.
+
+import { TryLater } from "../../core/ports/rooms.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Asking } from "../../core/verbs/context.ts";
+import type { Deps } from "../deps.ts";
+
+/** Slack is asked each time, so whoever was removed from the channel is out at once. Without its answer nobody is in. */
+export async function isMember(
+  { rooms }: Pick<Deps, "rooms">,
+  { room, people }: Incident,
+  userId: string,
+): Promise<boolean> {
+  if (room.channelId === null || (people.includes(userId) && !room.invited.includes(userId)))
+    return people.includes(userId);
+  try {
+    const members = await rooms.members(room.channelId);
+    // Its follow-ups and its report outlast the channel. `people` then holds the last members.
+    return isRefusal(members) ? room.isArchived && people.includes(userId) : members.includes(userId);
+  } catch (error) {
+    if (error instanceof TryLater) return false;
+    throw error;
+  }
+}
+
+/** Whether an answer to this person, in this place, may tell of it. */
+export async function mayKnow(
+  deps: Pick<Deps, "rooms">,
+  incident: Incident,
+  asking: Pick<Asking, "person" | "channelId" | "isShared">,
+): Promise<boolean> {
+  if (!incident.isPrivate) return true;
+  if (asking.isShared === true && asking.channelId !== incident.room.channelId) return false;
+  return isMember(deps, incident, asking.person.account.userId);
+}

@@ -1,0 +1,48 @@
+// The feature for temporary access: grants begin with an approved request, and end by themselves.
+
+import { membershipIn } from "../../core/records/membership.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
+import { endGrant, sweepGrants, watchGrant } from "./end.ts";
+import { followAccess } from "./follow-access.ts";
+import { activate, followRequest, lookAtGrant } from "./follow-request.ts";
+import { makeTokenFirst } from "./make-token.ts";
+import { membershipEffect } from "./membership.ts";
+import { grantsPort } from "./port.ts";
+
+const idOf = ({ id }: { readonly id: string }): string => id;
+
+export const accessFeature: Feature = {
+  name: "access",
+  ports(handling) {
+    const grants = grantsPort(handling);
+    return () => ({ grants });
+  },
+  privatePorts: {
+    grants: (grants, { one, some }) => ({
+      ...grants,
+      get: async (id) => one(await grants.get(id), idOf),
+      list: async (filter) => some(await grants.list(filter), idOf),
+      temporary: async () => some(await grants.temporary(), idOf),
+    }),
+  },
+  jobs: {
+    "grant-warn": ({ deps }, job) => watchGrant(deps, job),
+    "grant-end": ({ deps }, job) => endGrant(deps, job),
+  },
+  start: sweepGrants,
+  onTransition: followRequest,
+  beforeChange: makeTokenFirst,
+  effect(deps, id, change) {
+    const membership = membershipIn(change);
+    if (membership === null) return null;
+    const target = deps.accessTargets.get(change.system);
+    return target === null ? noSuchSystem(change.system) : membershipEffect(deps, target, { id, change: membership });
+  },
+  goals: { access: ({ deps }, goal, { signal }) => followAccess(deps, goal, signal) },
+  async confirm(deps, request) {
+    const made = await lookAtGrant(deps, request);
+    return made === null || isRefusal(made) ? made : (tx, next) => activate(deps, tx, next, made);
+  },
+};

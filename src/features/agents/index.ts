@@ -1,0 +1,32 @@
+// The feature for AI agents: it serves `/mcp`, where they read and propose changes with a person's token.
+import { randomBytes } from "node:crypto";
+import { mcpPath } from "../../core/config/agent-oauth.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { agentDesk } from "./desk.ts";
+import { bodyLimit } from "./mcp/body.ts";
+import { mcpEndpoint } from "./mcp/endpoint.ts";
+
+export const agentsFeature: Feature = {
+  name: "agents",
+  serve({ handling, version, inForce, resourceServer, accountOf }) {
+    const { config, clock, log, verbs } = handling.deps;
+    const { routes, bearerOf, lacksScope } = resourceServer;
+    // The SDK is loaded with the first call that has a valid token.
+    const endpoint = mcpEndpoint({
+      version,
+      clock,
+      log,
+      bearerOf,
+      lacksScope,
+      verbs,
+      desk: agentDesk(handling, accountOf),
+      newId: () => randomBytes(8).toString("hex"),
+      maxBodyBytes: bodyLimit(config.limits.manifestBytes),
+      baseUrl: () => {
+        const { agents, identity } = inForce();
+        return agents === null ? null : (identity?.baseUrl ?? null);
+      },
+    });
+    return { routes, endpoint: { ...endpoint, path: mcpPath } };
+  },
+};

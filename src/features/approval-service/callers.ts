@@ -1,0 +1,55 @@
+// Reads the approval service's callers from the configuration, and checks their tokens.
+
+import { serviceSection } from "../../core/config/approval-service.ts";
+import type { Config } from "../../core/config/config.ts";
+import { sectionIn } from "../../core/config/settings.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
+import type { Caller } from "../../core/ports/statements.ts";
+import type { ServeContext } from "../../dispatch/feature.ts";
+import type { KnownCaller } from "./http/callers.ts";
+
+const shortestToken = 16;
+
+/** None where the service is off. Throws where a caller could not work, or could pass for another. */
+export function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+  const callers = withTokens(config, secrets);
+  const why = callers.map((caller) => whyUnfit(caller, callers, config)).find((one) => one !== null);
+  if (why !== undefined) throw new Error(why);
+  return callers;
+}
+
+/** A replica may lack the token of a caller that was accepted at another one. It still serves the other callers. */
+export function fitCallersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+  const callers = withTokens(config, secrets);
+  return callers.filter((caller) => whyUnfit(caller, callers, config) === null);
+}
+
+function withTokens({ file }: Config, { named }: ServeContext["secrets"]): readonly KnownCaller[] {
+  const callers = sectionIn(serviceSection, file)?.callers ?? [];
+  return callers.map((caller) => ({ ...caller, token: named?.(caller.tokenEnv)?.trim() ?? "" }));
+}
+
+function whyUnfit(caller: KnownCaller, all: readonly KnownCaller[], { clusters }: Config): string | null {
+  const { name, tokenEnv, token } = caller;
+  if (token.length < shortestToken || !/^[\x21-\x7e]+$/.test(token))
+    return `${tokenEnv} is ${token === "" ? "not set" : "unfit"}: the caller ${name} needs a token of ${shortestToken} or more ASCII characters without spaces`;
+  const twin = all.find((one) => one.token === token && one.name !== name);
+  if (twin !== undefined) return `${tokenEnv} and ${twin.tokenEnv} hold the same token: each caller needs its own`;
+  const lost = caller.clusters.find((one) => !clusters.some((cluster) => cluster.name === one));
+  return lost === undefined ? null : `The caller ${name} is about the cluster “${lost}”, which is not configured`;
+}
+
+/** The same, and their certificates can be read. */
+export function checkedCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+  const callers = callersOf(config, secrets);
+  for (const caller of callers) trustOf(caller);
+  return callers;
+}
+
+export function trustOf({ name, caFile }: Caller): { readonly ca?: string } {
+  try {
+    return caFile === undefined ? {} : { ca: readLimited(caFile).toString() };
+  } catch (cause) {
+    throw new Error(`${caFile}, the caFile of the caller ${name}, cannot be read`, { cause });
+  }
+}

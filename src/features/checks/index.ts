@@ -1,0 +1,22 @@
+// The feature for routine checks and scheduled reports: it remembers findings, so that only new ones are announced.
+
+import { isRefusal } from "../../core/refusal.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { checksPort } from "./port.ts";
+import { rememberNow } from "./remember.ts";
+import { runReport } from "./reports/run.ts";
+import { scheduleReports } from "./reports/schedule.ts";
+
+export const checksFeature: Feature = {
+  name: "checks",
+  ports:
+    ({ deps }) =>
+    (person) => ({ checks: checksPort(deps, person) }),
+  jobs: { report: runReport },
+  onConfig: scheduleReports,
+  async afterRead(deps, { person }, answer) {
+    // An account's findings are remembered where its answer is posted.
+    if (isRefusal(answer) || answer.remember === undefined || person.runsAs !== undefined) return answer;
+    return rememberNow(deps, answer);
+  },
+};

@@ -1,0 +1,15 @@
+// The feature for GitHub deployments: one that waits for a protection rule becomes a request that people approve.
+
+import { gatesIn } from "../../core/ports/systems.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { githubRoute } from "./github-webhook.ts";
+import { lookAtDeployments, pollDeployments, takeDelivery } from "./job.ts";
+
+export const deploymentsFeature: Feature = {
+  name: "deployments",
+  jobs: { deployments: lookAtDeployments },
+  onConfig: pollDeployments,
+  serve: ({ handling: { deps } }) => ({
+    routes: [githubRoute({ gates: () => gatesIn(deps.systems), take: (delivery) => takeDelivery(deps, delivery) })],
+  }),
+};

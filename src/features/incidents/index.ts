@@ -1,0 +1,75 @@
+// The feature for incidents: their channels, timelines, alerts, drills, reports and follow-ups.
+
+import { isRefusal } from "../../core/refusal.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { alertRoute } from "./alert-webhook.ts";
+import { checkAlerts, startAlertChecks } from "./check-alerts.ts";
+import { leaveClosedRoom } from "./closed-room.ts";
+import { followDrill, steerDrill } from "./drills/course.ts";
+import { drillsPort } from "./drills/port.ts";
+import { followUpsPort } from "./follow-ups/port.ts";
+import { hear } from "./heard.ts";
+import { incidentJob } from "./jobs.ts";
+import { incidentsPort } from "./port.ts";
+import { readableIncidents } from "./readable.ts";
+import { alertSenders } from "./record/alert-senders.ts";
+import { bindToIncident } from "./record/bound.ts";
+import { incidentHomeParts } from "./record/home.ts";
+import { asFinding, noteQuery } from "./record/of-queries.ts";
+import { followInIncident } from "./record/of-requests.ts";
+import { storeStep } from "./record/store-step.ts";
+import { incidentReportsPort } from "./reports/port.ts";
+import { takeAlerts } from "./take-alerts.ts";
+import { webhookToken } from "./webhook-token.ts";
+
+export const incidentsFeature: Feature = {
+  name: "incidents",
+  ports(handling) {
+    const { deps } = handling;
+    const all = {
+      incidents: incidentsPort(deps),
+      incidentReports: incidentReportsPort(handling),
+      followUps: followUpsPort(deps),
+      drills: drillsPort(deps),
+    };
+    return (person, { kind }) => {
+      const readable = readableIncidents(deps, all, person);
+      // The other verbs change an incident, and store what they found.
+      return { ...all, ...(kind === "read" ? readable : { incidentReports: readable.incidentReports }) };
+    };
+  },
+  jobs: { incident: incidentJob, "check-alerts": ({ deps }) => checkAlerts(deps) },
+  serve({ handling: { deps }, inForce, secrets }) {
+    const token = () => webhookToken(inForce(), secrets);
+    // A missing token stops the start, and not the first alert.
+    token();
+    return { routes: [alertRoute({ token, senders: () => alertSenders(deps), take: (all) => takeAlerts(deps, all) })] };
+  },
+  start: startAlertChecks,
+  async onRecorded(deps, tx, request, records) {
+    await followInIncident(deps, tx, request, records);
+    await bindToIncident(deps, tx, request);
+  },
+  timed: {
+    onPoll: steerDrill,
+    async notify(deps, tx, timed, notice) {
+      const before = timed.incident === undefined ? null : await tx.incidents.get(timed.incident);
+      if (before === null) return false;
+      const happened = [{ kind: "evidence", text: notice.summary } as const];
+      await storeStep(deps, tx, { incident: before, happened, says: [notice] }, { actor: null, before });
+      return true;
+    },
+    afterPoll: async (deps, timed) => !(await followDrill(deps, timed)),
+  },
+  async afterRead(deps, { asking, parsed }, given) {
+    const answer = asFinding(given, asking);
+    if (!isRefusal(answer)) noteQuery(deps, asking, parsed, answer);
+    return answer;
+  },
+  onChatEvent: hear,
+  async onUndelivered(deps, channelId) {
+    const incident = await deps.store.incidents.inChannel(channelId);
+    if (incident?.room.channelId === channelId) await leaveClosedRoom(deps, incident);
+  },
+  home: (deps, mayRead) => incidentHomeParts(deps, mayRead("incident show")),
+};

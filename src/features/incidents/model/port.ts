@@ -1,0 +1,63 @@
+// The port through which verbs read and change incidents.
+
+import type { PersonRef } from "../../../core/person.ts";
+import type {
+  Incident,
+  IncidentRole,
+  IncidentsConfig,
+  Service,
+  Severity,
+  TimelineEntry,
+} from "../../../core/records/incident.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+
+export interface Declaration {
+  readonly title: string;
+  /** A target as it was typed. Absent: a word of the title may name one. */
+  readonly on: string | undefined;
+  readonly severity: Severity | undefined;
+  readonly isPrivate: boolean;
+  /** Also where an open incident is about the same. */
+  readonly isNew: boolean;
+}
+
+/** What a person does to an incident. */
+export type IncidentAct =
+  | { readonly kind: "role"; readonly role: IncidentRole; readonly to: PersonRef }
+  | { readonly kind: "severity"; readonly severity: Severity }
+  | { readonly kind: "service"; readonly service: Service }
+  | { readonly kind: "mitigate" | "resolve" | "reopen"; readonly text: string }
+  | { readonly kind: "checklist"; readonly name: string }
+  | { readonly kind: "tick"; readonly item: number }
+  | { readonly kind: "join" };
+
+/** `id` is what the person typed; without one it is the incident of the channel. All refuse a private one to those outside it. */
+export interface Incidents {
+  find(id: string | undefined, asking: Asking): Promise<Incident | Refusal>;
+  declare(
+    declaration: Declaration,
+    asking: Asking,
+  ): Promise<{ readonly incident: Incident; readonly isNew: boolean } | Refusal>;
+  act(id: string | undefined, act: IncidentAct, asking: Asking): Promise<Incident | Refusal>;
+  makePrivate(id: string | undefined, asking: Asking): Promise<Incident | Refusal>;
+  serviceOf(target: string, asking: Asking): Promise<Service | Refusal>;
+  merge(id: string | undefined, into: string, asking: Asking): Promise<Incident | Refusal>;
+  /** Adds the person's words, or the message of this channel with that `ts`, to the timeline. */
+  note(
+    id: string | undefined,
+    what: { readonly text: string } | { readonly ts: string },
+    asking: Asking,
+  ): Promise<Incident | Refusal>;
+  /** Answers the channel that it is sent to. */
+  sendUpdate(id: string | undefined, text: string, asking: Asking): Promise<string | Refusal>;
+  /** With that of the incidents merged into it. */
+  timeline(incident: Incident, limit: number): Promise<readonly TimelineEntry[]>;
+  config(): IncidentsConfig;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly incidents: Incidents;
+  }
+}

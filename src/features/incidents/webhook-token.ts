@@ -1,0 +1,18 @@
+// Reads the token that Alertmanager's webhook must present.
+import type { Config } from "../../core/config/config.ts";
+import type { ServeContext } from "../../dispatch/feature.ts";
+
+const shortest = 16;
+
+/** null where there is no webhook. Throws where the token is missing or can be guessed. */
+export function webhookToken(
+  { incidents: { alerts } }: Pick<Config, "incidents">,
+  { named }: ServeContext["secrets"],
+): string | null {
+  if (alerts === undefined) return null;
+  const token = named?.(alerts.tokenEnv)?.trim() ?? "";
+  if (token.length >= shortest) return token;
+  throw new Error(
+    `${alerts.tokenEnv} is ${token === "" ? "not set" : "too short"}: incidents.alerts needs a token of ${shortest} characters or more in it`,
+  );
+}

@@ -1,0 +1,14 @@
+// The feature for data quality: it reads the results of validations, and gives the policy the gates of datasets.
+import type { Feature } from "../../dispatch/feature.ts";
+import { followResult } from "./follow.ts";
+import { withGates } from "./gate.ts";
+import { datasetsPort } from "./port.ts";
+
+export const qualityFeature: Feature = {
+  name: "quality",
+  ports:
+    ({ deps }) =>
+    (person) => ({ datasets: datasetsPort(deps, person) }),
+  facts: withGates,
+  goals: { validation: (acting, goal, { signal }) => followResult(acting, { ...goal, signal }) },
+};

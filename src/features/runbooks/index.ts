@@ -1,0 +1,59 @@
+// The feature for runbooks and schedules: one approval starts a run, whose steps become requests of their own.
+
+import { procedureIn } from "../../core/records/plan.ts";
+import { isOver } from "../../core/records/request.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { advanceRun } from "./advance.ts";
+import { whyStepIsGated } from "./gate.ts";
+import { stepVerbs } from "./model/step-verbs.ts";
+import { proceduresPort } from "./port.ts";
+import { scheduleDue } from "./schedule-due.ts";
+import { followProcedure, startProcedure } from "./start.ts";
+import { stopRun } from "./steer.ts";
+import { wakeJob } from "./store-run.ts";
+import { scheduleThings } from "./store-schedule.ts";
+
+const idOf = ({ id }: { readonly id: string }): string => id;
+const requestOf = ({ request }: { readonly request: string }): string => request;
+
+export const runbooksFeature: Feature = {
+  name: "runbooks",
+  ports(handling) {
+    const procedures = proceduresPort(handling);
+    return () => ({ procedures });
+  },
+  privatePorts: {
+    procedures(procedures, { one, some }) {
+      const { runs, schedules } = procedures;
+      return {
+        ...procedures,
+        runs: {
+          get: async (id) => one(await runs.get(id), requestOf),
+          list: async (filter) => some(await runs.list(filter), requestOf),
+        },
+        results: async (id, person) =>
+          (await one(await runs.get(id), requestOf)) === null ? [] : procedures.results(id, person),
+        schedules: {
+          ...schedules,
+          get: async (id) => one(await schedules.get(id), idOf),
+          active: async (limit) => some(await schedules.active(limit), idOf),
+        },
+      };
+    },
+  },
+  internalVerbs: stepVerbs,
+  jobs: { run: advanceRun, schedule: scheduleDue },
+  checkStart: whyStepIsGated,
+  async onTransition({ clock }, tx, request) {
+    const { id, under } = request;
+    if (under?.run !== undefined && isOver(request))
+      await tx.jobs.put(wakeJob({ id: under.run, request: under.request }, id, clock.now()));
+  },
+  async onCancel(deps, tx, { id, plan }, by) {
+    // Whoever cancels a runbook means its run, and not only the watching of it.
+    if (procedureIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
+  },
+  changes: { procedure: startProcedure },
+  goals: { procedure: ({ deps }, _goal, { request, signal }) => followProcedure(deps, request, signal) },
+  temporary: ({ store }) => scheduleThings(store),
+};

@@ -1,0 +1,52 @@
+// The port through which verbs read, plan and steer runbooks.
+
+import type { RequestId } from "../../../core/ids.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Calendar } from "../../../core/policy/policy.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import type { RunReads, ScheduleReads } from "../../../core/ports/procedures.ts";
+import type { ProcedureChange, Repeat } from "../../../core/records/procedure.ts";
+import type { Run, Schedule, StepResult } from "../../../core/records/run.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import type { Runbook } from "../../../core/runbooks/runbook.ts";
+import type { Asking } from "../../../core/verbs/context.ts";
+
+export interface Procedures {
+  /** As they are accepted now. */
+  runbooks(): readonly Runbook[];
+  calendars(): readonly Calendar[];
+  /** Every step with what it would do now, read as the account. Changes nothing. */
+  rehearse(runbook: Runbook, values: Readonly<Record<string, string>>, asking: Asking): Promise<Rehearsed | Refusal>;
+  /** Steps that a verb has put together. The asker must be able to request each, and they run as the account of schedules. */
+  rehearseCommands(title: string, steps: readonly TypedStep[], asking: Asking): Promise<Rehearsed | Refusal>;
+  rehearseSchedule(repeat: Repeat, asking: Asking): Promise<Rehearsed | Refusal>;
+  readonly runs: Pick<RunReads, "get" | "list">;
+  /** With the output of Jobs only where this person may read logs. */
+  results(run: string, person: Person): Promise<readonly StepResult[]>;
+  readonly schedules: ScheduleReads;
+  /** These three are for the requester and for whoever could approve. `step` counts from 1. */
+  confirm(run: string, by: Person, step: number | null): Promise<Run | Refusal>;
+  stop(run: string, by: Person): Promise<Run | Refusal>;
+  unschedule(id: RequestId, by: Person): Promise<Schedule | Refusal>;
+}
+
+/** A failure stops the run. */
+export interface TypedStep {
+  readonly name: string;
+  readonly role: "step" | "finally";
+  readonly command: string;
+  /** In place of the channel's. */
+  readonly cluster: string;
+  readonly timeoutMs: number;
+}
+
+export interface Rehearsed {
+  readonly change: ProcedureChange;
+  readonly risks: readonly RiskFact[];
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly procedures: Procedures;
+  }
+}

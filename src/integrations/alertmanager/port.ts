@@ -1,0 +1,32 @@
+// The port through which verbs use one Alertmanager.
+import type { ClusterView } from "../../core/config/cluster-scope.ts";
+import type { Sent } from "../../core/ports/effects.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { JsonAsk } from "../https/json.ts";
+import type { Matcher } from "./matchers.ts";
+import type { Silence } from "./silence-data.ts";
+
+export interface Alert {
+  /** A hash of its labels. */
+  readonly fingerprint: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly since: number;
+  readonly generatorUrl?: string;
+  /** Nobody is notified of the last two. */
+  readonly state: "active" | "silenced" | "inhibited";
+}
+
+export interface Alertmanager {
+  /** The cluster that the command is about. `alerts` and `silences` give those of all clusters. */
+  readonly view: ClusterView;
+  /** Those that are firing and that all matchers fit. */
+  alerts(matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal>;
+  /** Those in force and to come; what is over is kept for some days. */
+  silences(which?: { readonly withExpired: boolean }): Promise<readonly Silence[] | Refusal>;
+  /** When its process started, in ms. */
+  startedAt(): Promise<number | Refusal>;
+  /** A call that changes something. */
+  send(ask: JsonAsk, deadlineMs: number): Promise<Sent>;
+  readonly longestSilenceMs: number;
+}

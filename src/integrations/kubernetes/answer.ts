@@ -1,0 +1,12 @@
+// Defines the API server's answer to one HTTP request.
+import type { Json } from "../../core/json/json.ts";
+
+export interface Answer {
+  readonly kind: "answer";
+  readonly status: number;
+  /** "" when absent; the name in lower case. */
+  header(name: string): string;
+  readonly text: string;
+  /** undefined when the answer is not JSON. */
+  readonly body: Json | undefined;
+}

@@ -1,0 +1,25 @@
+// Defines what a log system must provide to be searched.
+import type { Kept, LogLine, LogPattern, Sought } from "../../core/ports/log-search.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { Fields, NamedFields } from "./log-fields.ts";
+import type { Origin } from "./log-origin.ts";
+
+/** Lines counted together. */
+export interface CountedGroup {
+  /** Of the group, or else of some of its lines. */
+  readonly origins: readonly Origin[];
+  readonly counts: readonly (readonly [atMs: number, count: number])[];
+}
+
+type Answer<Of> = Kept<readonly Of[]> | Refusal;
+
+/** One log system: it writes the query, in which only `sought.text` is a person's. */
+export interface LogSystem {
+  /** For people. */
+  readonly title: string;
+  /** Of lines that are not old. */
+  fieldNames(named: NamedFields): Promise<readonly string[] | Refusal>;
+  lines(sought: Sought, fields: Fields, most: number): Promise<Answer<LogLine & Origin>>;
+  perMinute(sought: Sought, fields: Fields): Promise<Answer<CountedGroup>>;
+  patterns(sought: Sought, fields: Fields, most: number): Promise<Answer<LogPattern & Origin> | null>;
+}

@@ -1,0 +1,20 @@
+// Reads the endpoints of a Service from its EndpointSlices.
+import { at, listAt, textAt } from "../core/json/json.ts";
+import type { KubeObject } from "../core/kube/kube.ts";
+
+export interface Endpoint {
+  readonly address: string;
+  readonly isReady: boolean;
+  readonly pod: string;
+  readonly node: string;
+}
+
+/** In a slice, no word about readiness means ready (discovery.k8s.io/v1, EndpointConditions). */
+export function endpointsIn(slice: KubeObject): readonly Endpoint[] {
+  return listAt(slice, "endpoints").map((one) => ({
+    address: textAt(one, "addresses", 0),
+    isReady: at(one, "conditions", "ready") !== false,
+    pod: textAt(one, "targetRef", "name"),
+    node: textAt(one, "nodeName"),
+  }));
+}

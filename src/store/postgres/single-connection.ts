@@ -1,0 +1,56 @@
+// Runs work on one PostgreSQL connection of its own, outside the store.
+
+import pg from "pg";
+import type { Log } from "../../core/ports/log.ts";
+import type { LocalClock } from "./clock.ts";
+import { cannotConnect } from "./refusals.ts";
+import { beginSession, type PostgresSettings } from "./session.ts";
+import { poolConfig } from "./settings.ts";
+
+export interface PostgresOptions {
+  readonly settings: PostgresSettings;
+  /** What the address came from: the variable that sentences name. */
+  readonly name: string;
+  readonly local: LocalClock;
+  readonly log: Log;
+}
+
+const goodbyeMs = 2_000;
+
+/** At a start much is done at once: a busy process must not be taken for a database that is away. */
+const firstConnectionMs = 10_000;
+
+/** A connection of its own, without the deadlines of daily work: to look, migrate and move. */
+export async function alone<T>(
+  { settings, name, local }: Pick<PostgresOptions, "settings" | "name" | "local">,
+  work: (client: pg.Client) => Promise<T>,
+): Promise<T> {
+  const { address, connectWithinMs } = settings;
+  const firstWithinMs = Math.max(connectWithinMs, firstConnectionMs);
+  const patient = { ...settings, answerWithinMs: 600_000, lockWithinMs: 60_000, idleWithinMs: 60_000 };
+  const client = new pg.Client({
+    ...poolConfig(patient, { max: 1, pipeline: true }),
+    connectionTimeoutMillis: firstWithinMs,
+  });
+  // An error without a statement is one of the next statement.
+  client.on("error", () => undefined);
+  try {
+    await client.connect();
+    await beginSession(client, { ...patient, connectWithinMs: firstWithinMs });
+  } catch (error) {
+    await ended(client, local);
+    throw cannotConnect(error, address, name);
+  }
+  try {
+    return await work(client);
+  } finally {
+    await ended(client, local);
+  }
+}
+
+/** A goodbye that nobody answers is not waited for: the sockets go with the process. */
+export async function ended(what: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
+  const stop = new AbortController();
+  const end = what.end().catch(() => undefined);
+  await Promise.race([end.finally(() => stop.abort()), clock.wait(goodbyeMs, stop.signal)]);
+}
