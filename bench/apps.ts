@@ -1,4 +1,4 @@
-// `apps` with 2,000 Argo CD applications against kubectl get applications, and the memory that the watch keeps.
+// Benchmarks `apps` on 2,000 Argo CD applications against kubectl, and measures the memory of the watch.
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";

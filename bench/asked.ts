@@ -1,4 +1,4 @@
-// What was asked for on the command line: which benchmarks, at what pace, and whether the results are kept.
+// Parses the benchmark command line: which benchmarks run, in which mode, and where results are saved.
 import { parseArgs } from "node:util";
 import { type Benchmark, benchmarkNamed, benchmarks, type Pace, soak } from "./benchmark.ts";
 

@@ -1,4 +1,4 @@
-// The audit log: durable appends against a bare hash-chained insert, verification, and the price of intent before effect.
+// Benchmarks the audit log: durable appends, verification, and the cost of recording an intent before a write.
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A bare hash-chained insert: what a log costs that only chains, on the same database with the same durability.
+// A minimal hash-chained insert, the baseline for the audit log on the same database with the same durability.
 import { createHash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import { canonicalJson } from "../src/core/json/digest.ts";

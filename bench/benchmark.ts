@@ -1,4 +1,4 @@
-// What a benchmark is, and all of them by name.
+// Defines the benchmark type and lists all benchmarks by name.
 import type { Figure } from "./figure.ts";
 
 export interface Pace {

@@ -1,4 +1,5 @@
-// What the watch caches keep of 10,000 pods, against client-node's own informer: live bytes after collections, minus before.
+// Measures the memory of the watch caches for 10,000 pods against client-node's informer.
+// The figure is the growth in live bytes after garbage collection.
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";

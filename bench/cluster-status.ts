@@ -1,4 +1,4 @@
-// `status` with 5,000 pods: against kubectl get pods, against a warm client's Table, and how soon a change is seen.
+// Benchmarks `status` on 5,000 pods against kubectl and a warm client, and measures how soon a change shows.
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";

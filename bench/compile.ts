@@ -1,4 +1,4 @@
-// The measured processes as JavaScript, and the product as it is published: type stripping is for development.
+// Compiles the benchmarked processes and builds the published package, so that type stripping is not measured.
 import { execFile } from "node:child_process";
 import { copyFileSync, globSync, statSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// What a PostgreSQL server has done so far: CPU of all its processes as Linux counts it, commits, and what it has written.
+// Reads a PostgreSQL server's usage so far: CPU time of all its processes (from Linux), commits and bytes written.
 import { readdirSync, readFileSync } from "node:fs";
 import pg from "pg";
 

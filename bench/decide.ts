@@ -1,4 +1,4 @@
-// Both votes of a request that is put there for them: the second one decides, and its time is the answer.
+// Inserts a pending request, casts both votes, and times the second vote, which decides it.
 
 import { makeDispatch } from "../src/app/dispatch.ts";
 import type { Request } from "../src/core/records/request.ts";

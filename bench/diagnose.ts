@@ -1,4 +1,4 @@
-// `diagnose` of a workload and of a whole cluster, against kubectl listing the same, and ten people at once against one.
+// Benchmarks `diagnose` on a workload and a cluster against kubectl, and ten concurrent users against one.
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";

@@ -1,4 +1,4 @@
-// A change from the request over two votes to its verified end, on PostgreSQL: how many a second, what each costs, how soon a vote is answered.
+// Benchmarks whole changes on PostgreSQL, from request to verified result: throughput, cost and vote latency.
 import { join } from "node:path";
 import { startServer } from "../test/postgres/server.ts";
 import type { Pace } from "./benchmark.ts";

@@ -1,4 +1,4 @@
-// What a benchmark gives: named numbers with units, and the bound that the issue sets to some of them.
+// A benchmark result: a named number with a unit and an optional target bound.
 
 export interface Bound {
   readonly kind: "at-most" | "at-least";

@@ -1,4 +1,5 @@
-// A vote and `approvals` with 100,000 requests of history, 10,000 waiting and 1,000 grants, against a store that has just begun.
+// Benchmarks a vote and `approvals` on a large store against a new one.
+// The large store has 100,000 finished requests, 10,000 pending ones and 1,000 grants.
 import { join } from "node:path";
 import { makeDispatch } from "../src/app/dispatch.ts";
 import type { Store } from "../src/core/ports/store.ts";

@@ -1,4 +1,4 @@
-// A release with 3 MB of manifests and 300 revisions: `helm list` and `helm history` against the helm program on the same server.
+// Benchmarks `helm list` and `helm history` against the helm CLI, on a release of 3 MB with 300 revisions.
 
 import { execFile } from "node:child_process";
 import { join } from "node:path";

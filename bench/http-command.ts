@@ -1,4 +1,4 @@
-// Signed `/ops status` in HTTP mode, open loop, against a bare Bolt app that only acknowledges.
+// Benchmarks signed `/ops status` in HTTP mode under open-loop load, against a Bolt app that only acknowledges.
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";

@@ -1,4 +1,4 @@
-// The CPU of `status` and of a vote with fifty closed and ten open incidents, against none.
+// Measures the CPU time of `status` and of a vote with fifty closed and ten open incidents, against none.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";

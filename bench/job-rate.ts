@@ -1,4 +1,4 @@
-// Jobs put and done by way of the queue, each with its durable row, its claim and its end, against BullMQ alone.
+// Benchmarks queued jobs, each with its durable row, claim and completion, against plain BullMQ.
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { type BackendClasses, createPostgresBackend, createRedisBackend, type PgPool, withBackend } from "bullmq";

@@ -1,4 +1,4 @@
-// kubectl as people run it: found on PATH or named by KUBECTL, timed from its start to its end.
+// Finds kubectl on PATH or in KUBECTL, and times a run from start to exit.
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";

@@ -1,4 +1,5 @@
-// Each input at and past its limit, sent to the built program with its heap capped: peak memory and the longest hold of the main thread.
+// Measures peak memory and the longest main-thread block of the built program for inputs at and past each limit.
+// The program's heap is capped.
 import type { Pace } from "./benchmark.ts";
 import { builtProgram } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";

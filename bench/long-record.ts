@@ -1,4 +1,4 @@
-// Process start and memory with 200,000 records in the audit log, against 10,000.
+// Measures start-up time and memory with 200,000 audit log records, against 10,000.
 import { dirname, join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { packaged } from "./compile.ts";

@@ -1,4 +1,4 @@
-// What the figures were measured on, without anything that names the machine.
+// Describes the benchmark machine without identifying it.
 import { availableParallelism, cpus, loadavg, totalmem } from "node:os";
 
 export interface Machine {

@@ -1,4 +1,4 @@
-// A manifest of 1, 10 and 100 times an ordinary file: read, its risks told, planned, and shown with its whole diff.
+// Benchmarks parsing, risk detection, planning and diff rendering for manifests of 1, 10 and 100 times normal size.
 import { diffAttachment, planParts } from "../src/changes/render/request.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { defaultLimits } from "../src/integrations/yaml/limits.ts";

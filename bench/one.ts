@@ -1,4 +1,4 @@
-// One benchmark in its own process: its figures, or why there are none, go to the parent.
+// Runs one benchmark in a child process and sends its figures or its error to the parent.
 import { benchmarkNamed, type Pace } from "./benchmark.ts";
 
 const [name = "", pace = "{}"] = process.argv.slice(2);

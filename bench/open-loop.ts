@@ -1,4 +1,5 @@
-// Requests at a fixed rate whatever the answers do; latency counts from when each was due, so that a stall is not hidden.
+// Sends HTTP requests at a fixed rate, however slowly they are answered.
+// Latency counts from when each request was due, so a stall is not hidden.
 import { Agent, request } from "undici";
 import type { SignedCommand } from "./signed-command.ts";
 

@@ -1,4 +1,4 @@
-// `get resource` with 1,000 resources of 50 operators against the bare NATS queries, and against a tenth of them.
+// Benchmarks `get resource` on 1,000 resources of 50 operators against raw NATS queries and a tenth of the load.
 
 import { existsSync } from "node:fs";
 import { connect } from "@nats-io/transport-node";

@@ -1,4 +1,5 @@
-// What this machine does at most: flushes of its disk, HMACs and parsed JSON of one core. Printed beside what they limit.
+// Measures the machine's own limits: disk flushes, and HMACs and JSON parses on one core.
+// They are printed beside the figures that they limit.
 import { createHmac } from "node:crypto";
 import { closeSync, fsyncSync, openSync, writeSync } from "node:fs";
 import { sampleEvent } from "./sample-event.ts";

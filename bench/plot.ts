@@ -1,4 +1,4 @@
-// One plot as SVG text, drawn by echarts without a browser.
+// Renders one plot as SVG with echarts, without a browser.
 import { init } from "echarts";
 
 export interface Plot {

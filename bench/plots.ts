@@ -1,4 +1,4 @@
-// The plots of a run, one file each in bench/results; a plot whose figures were not measured is left as it was.
+// Writes the plots of a run to bench/results. A plot whose figures were not measured stays unchanged.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Figure } from "./figure.ts";

@@ -1,4 +1,4 @@
-// `node bench/quote.ts`: the figures that docs/operate/sizing.md quotes in code become those of results.json.
+// `node bench/quote.ts`: updates the figures quoted in docs/operate/sizing.md from results.json.
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Results } from "./results.ts";
 

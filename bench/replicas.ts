@@ -1,4 +1,4 @@
-// Replicas of the bot on one database, each a process with a data directory of its own and the keys of the first.
+// Starts bot replicas on one database, each a process with its own data directory and the first one's keys.
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { benchConfig } from "./support/bench-config.ts";

@@ -1,4 +1,4 @@
-// What was measured, kept: a run of a part takes the place of that part's figures, and says on which machine and when it was busy.
+// Saves benchmark results with the machine and its load. A partial run replaces only its own figures.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Pace } from "./benchmark.ts";
 import { type Figure, isMet, rounded } from "./figure.ts";

@@ -1,4 +1,4 @@
-// `npm run bench`: every benchmark in a process of its own, its figures as lines and in bench/results.json.
+// `npm run bench`: runs each benchmark in its own process, prints the figures and writes bench/results.json.
 import { fork } from "node:child_process";
 import { join } from "node:path";
 import { askedFor } from "./asked.ts";

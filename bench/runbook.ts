@@ -1,4 +1,4 @@
-// The bot's CPU for a runbook of 500 steps, from its command to its end, against the same steps typed one by one.
+// Measures the bot's CPU time for a runbook of 500 steps against the same steps typed one by one.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { at } from "../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// An audit event of the usual size.
+// Builds an audit event of typical size for the benchmarks.
 
 import { digestOfText } from "../src/core/json/digest.ts";
 import { humanOf } from "../src/core/person.ts";

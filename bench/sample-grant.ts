@@ -1,4 +1,4 @@
-// An active grant for the measurements.
+// Builds an active access grant for the benchmarks.
 
 import { humanOf } from "../src/core/person.ts";
 import type { Grant } from "../src/core/records/access.ts";

@@ -1,4 +1,4 @@
-// Requests for the measurements: a scale of one deployment, waiting for two approvals or being written.
+// Builds requests that scale one Deployment for the benchmarks: pending, executing or finished.
 
 import { asClusterName, asGroupName, type Nonce, type RequestId } from "../src/core/ids.ts";
 import { digestOf } from "../src/core/json/digest.ts";

@@ -1,4 +1,5 @@
-// What 10,000 schedules cost while none is due, against 1,000 and none: a start, an idle bot, a command, the looks at jobs.
+// Measures the cost of 10,000 schedules that are not due, against 1,000 and none.
+// It covers start-up, an idle bot, a command and job polling.
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// A slash command as Slack signs and sends it; each one is a delivery of its own.
+// Builds a slash command signed as Slack signs it. Each one is a separate delivery.
 import { randomBytes } from "node:crypto";
 import { signatureOf } from "../demo/slack/http-line.ts";
 import type { WorldFacts } from "./support/world.ts";

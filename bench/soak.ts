@@ -1,4 +1,5 @@
-// Fifty commands a second for as long as is asked: what is alive after collection each minute, and what is open. Not part of CI.
+// Sends fifty commands a second for a given time and records live memory and open handles each minute.
+// CI does not run it.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";

@@ -1,4 +1,4 @@
-// From process start to the first acknowledgement against bare Bolt, and idle memory against a process of imports alone.
+// Measures start-up to the first acknowledgement against plain Bolt, and idle memory against the imports alone.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Pace } from "./benchmark.ts";
 import { compiled, packaged } from "./compile.ts";

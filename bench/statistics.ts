@@ -1,4 +1,4 @@
-// Medians and percentiles of what was measured.
+// Computes medians, percentiles and slopes of measurements.
 
 /** Throws for an empty list: a benchmark that measured nothing has no figure. */
 export function percentile(values: readonly number[], share: number): number {

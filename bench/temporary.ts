@@ -1,4 +1,4 @@
-// A directory for one benchmark, gone after it.
+// Runs a benchmark in a temporary directory and removes the directory afterwards.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

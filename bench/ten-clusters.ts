@@ -1,4 +1,4 @@
-// Ten clusters of 5,000 pods: what the caches keep of them and how soon they are warm, against informers and kubectl.
+// Measures cache memory and warm-up time for ten clusters of 5,000 pods, against informers and kubectl.
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";

@@ -1,4 +1,4 @@
-// A vote and its decision while 10,000 requests are pending, against the same with 10.
+// Benchmarks a vote and its decision with 10,000 pending requests, against 10.
 import { join } from "node:path";
 import type { Pace } from "./benchmark.ts";
 import { decide } from "./decide.ts";

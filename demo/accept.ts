@@ -1,4 +1,4 @@
-// What the demo changes in its own configuration, such as a port that was taken, is accepted by it as by whoever runs the machine.
+// Accepts the changes that the demo makes to its own configuration, such as a moved port, as an operator would.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { acceptFile, acceptLine } from "../src/app/policy.ts";

@@ -1,4 +1,4 @@
-// The bot itself, as in production, on the local Slack's tokens.
+// Starts the production bot for the demo, with the local Slack's tokens.
 
 import type { Bot, BotOptions } from "../src/app/bot.ts";
 import { startBot } from "../src/app/start-bot.ts";

@@ -1,4 +1,4 @@
-// The demo's caller of the approval service: one `curl` shows a card.
+// Configures the demo's caller of the approval service, and builds the `curl` command that posts a card.
 
 /** No secret: the demo listens on the loopback only. */
 export const demoCaller = { tokenEnv: "PIPELINE_TOKEN", token: "demo-pipeline-token" } as const;

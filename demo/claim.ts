@@ -1,4 +1,4 @@
-// One demo per directory: a second one would take the first one's cluster and conversations from under it.
+// Locks the demo's directory, so that a second demo cannot overwrite the first one's cluster and conversations.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 

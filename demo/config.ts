@@ -1,4 +1,4 @@
-// The demo's configuration, written as a file that a newcomer can read and change.
+// Writes the demo's configuration as a file that a newcomer can read and edit.
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

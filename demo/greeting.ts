@@ -1,4 +1,4 @@
-// The first things to type, for a newcomer.
+// The commands that the demo suggests to a newcomer first.
 import type { PageState } from "./slack/page-protocol.ts";
 
 export const demoGreeting: PageState["greeting"] = [

@@ -1,4 +1,4 @@
-// Who is on call in the demo, and where its stakeholders read.
+// The demo's configuration of on-call schedules and incidents.
 import { trackerSetting } from "./systems.ts";
 
 export const incidentSections = `onCall:

@@ -1,4 +1,4 @@
-// The demo's reaper: ends access that was granted for a time with an account of its own, whatever becomes of the bot.
+// Runs the demo's reaper, which revokes expired access with its own account, even if the bot is down.
 
 import { readVersion } from "../src/app/version.ts";
 import type { Log } from "../src/core/ports/log.ts";

@@ -1,4 +1,4 @@
-// Outside systems in the demo: each of the list that has a section of its own, answered for by its stand-in on this machine.
+// Starts the demo's fake external systems and provides their configuration sections and rules.
 
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,4 @@
-// When the sample shop's checkout was broken: since its release, until the last of its pods was gone.
+// Computes when the sample shop's checkout was broken: from its bad release until the last such pod was gone.
 import type { StandInCall } from "../src/integrations/system/stand-in.ts";
 import { asNumber, asObjects, asString, at } from "./cluster/json.ts";
 import type { ObjectAccess } from "./cluster/objects.ts";

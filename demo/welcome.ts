@@ -1,4 +1,4 @@
-// What the terminal says when the demo is up.
+// Builds the text that the terminal shows when the demo is up.
 import { callerCommand } from "./caller.ts";
 import { demoGreeting, signInGreeting } from "./greeting.ts";
 

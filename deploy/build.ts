@@ -1,4 +1,4 @@
-// Builds the published package's dist/: the program and its libraries in a few files, and the demo page's files as they are.
+// Builds the package's dist/: the bundled program with its libraries, and the demo page's files unchanged.
 import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

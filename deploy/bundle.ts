@@ -1,4 +1,4 @@
-// One program of a few files, its libraries in it: reading the thousands that npm installs would be most of its start.
+// Bundles the program and its libraries into a few files, since loading thousands would dominate start-up.
 import { cpSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-// The configuration's schema compiled when the program is built: compiling it took a seventh of each start.
+// Precompiles the configuration schema at build time. Compiling it at run time costs a seventh of start-up.
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Plugin } from "esbuild-wasm";

@@ -1,4 +1,4 @@
-// The licences of the libraries that are part of the published program, as their authors ask.
+// Collects the licence notices of the libraries bundled into the published program.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 

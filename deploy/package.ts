@@ -1,4 +1,4 @@
-// `npm run package`: builds the program and packs it, ready for `npm install FILE`. Further words are npm pack's own.
+// `npm run package`: builds and packs the program for `npm install FILE`. Extra arguments go to npm pack.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,10 +1,11 @@
 #!/usr/bin/env node
-// The command line: one word, one file under `cli/`; the only reader of the environment besides main.
+// Entry point of the `countersign` command line; each subcommand is one file under `cli/`.
+// Only this file and main.ts read the environment.
 import { heedOlderNode, isTooOld, runByPackagedNode } from "./cli/node-24.ts";
 
-// Loaded only by a Node that can: libraries in it fail on an older one before a line of theirs could say why.
+// Imported after the version check: on an older Node, its libraries fail before they can say why.
 const run = async () => (await import("./cli/run.ts")).run(process.argv.slice(2), process.env);
 
 heedOlderNode();
-// Ended by hand: an SDK may leave a timer behind when stopping meets a cut socket, and nothing is left to be done.
+// Exits explicitly: an SDK may leave a timer running if a socket was cut during shutdown.
 process.exit(await (isTooOld(process.versions.node) ? runByPackagedNode(process.argv.slice(1)) : run()));

@@ -1,4 +1,4 @@
-// The bot's clock goes on by what nobody can set; a suspended machine is not a jump, and a set clock is noticed.
+// Tests that the bot's clock is monotonic, tolerates a suspended machine and notices a changed system clock.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { steadyClock } from "../src/app/steady-clock.ts";

@@ -1,4 +1,4 @@
-// The built program as a child process, with its heap capped and a probe on its main thread.
+// Runs the built program as a child process with a capped heap and a probe on its main thread.
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { until } from "../../test/cluster/until.ts";

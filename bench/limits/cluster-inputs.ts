@@ -1,4 +1,4 @@
-// What a cluster can hold: Helm releases, large lists, and the log of a validation.
+// Oversized cluster data for the limits benchmark: Helm releases, large lists and a validation log.
 import { gzipSync } from "node:zlib";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { cronJob } from "../../demo/cluster/seed/workload.ts";

@@ -1,4 +1,4 @@
-// Bodies for the bot's listener: /mcp, the webhooks, and Slack in HTTP mode.
+// HTTP bodies for the limits benchmark: /mcp, the webhooks, and Slack in HTTP mode.
 import { createHmac } from "node:crypto";
 import { signatureOf } from "../../demo/slack/http-line.ts";
 import { alertOn, webhookToken } from "../../test/support/incidents.ts";

@@ -1,4 +1,4 @@
-// What the measured program talks to: the local Slack, the sample cluster, an identity provider, NATS, and a server for Prometheus and Loki.
+// Starts the services for the limits benchmark: Slack, cluster, identity provider, NATS, Prometheus and Loki.
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Answers of Prometheus and Loki, manifests of operators, and a large policy.
+// Inputs for the limits benchmark: Prometheus and Loki responses, operator manifests and a large policy.
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { natsApiOf } from "../../src/operator-kit/manifest.ts";
 import { wordsOf } from "../../test/support/talk.ts";

@@ -1,4 +1,4 @@
-// Where a server listens.
+// Returns the address that a server listens on.
 
 /** Throws when it does not listen on a port. */
 export function addressOf(server: unknown): string {

@@ -1,4 +1,4 @@
-// The verb `apps` on the real adapter, from its arguments to its message.
+// Benchmark process that runs the verb `apps` on the real Kubernetes adapter, from arguments to message.
 
 import { randomBytes } from "node:crypto";
 import { apps } from "../../src/commands/gitops/apps.ts";

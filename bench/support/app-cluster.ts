@@ -1,4 +1,4 @@
-// A sample cluster with many Argo CD applications, each with thirty objects and ten revisions.
+// Benchmark process that serves many Argo CD applications, each with thirty objects and ten revisions.
 
 import { definitions, revisions, surroundings, website } from "../../demo/gitops/seed.ts";
 import { sampleCluster } from "./sample-cluster.ts";

@@ -1,4 +1,4 @@
-// The path of a status answer without Slack's transport, and beside it a warm client that fetches the same pods as a Table.
+// Benchmark process that answers `status` without Slack's transport, and fetches the same pods with a warm client.
 import { randomBytes } from "node:crypto";
 import { Agent, request } from "undici";
 import { makeDispatch } from "../../src/app/dispatch.ts";

@@ -1,4 +1,4 @@
-// A bare Bolt app in HTTP mode that only acknowledges: what the bot is compared with.
+// Benchmark baseline: a plain Bolt app in HTTP mode that only acknowledges.
 import { App, LogLevel } from "@slack/bolt";
 import { addressOf } from "./address.ts";
 import { detailOf, servePart } from "./serve-part.ts";

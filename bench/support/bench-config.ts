@@ -1,4 +1,4 @@
-// The configuration of a measured bot: the demo's, with the fifty people of the benchmark and room for their questions.
+// Builds the benchmarked bot's configuration: the demo's, with fifty users and higher rate limits.
 import { demoConfig } from "../../demo/config.ts";
 
 export interface BenchConfig {

@@ -1,4 +1,5 @@
-// The sample cluster with 5,000 pods on 500 nodes: one team's namespace as its controllers made it, then copied, since they would take minutes for all.
+// Benchmark process that serves a sample cluster with 5,000 pods on 500 nodes.
+// The controllers build one team's namespace, which is then copied: building all of them would take minutes.
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { ObjectAccess } from "../../demo/cluster/objects.ts";

@@ -1,4 +1,4 @@
-// The bot as it runs in production, in HTTP mode, to be measured.
+// Benchmark process that runs the bot as in production, in HTTP mode.
 
 import { startBot } from "../../src/app/start-bot.ts";
 import { openLog } from "../../src/cli/log.ts";

@@ -1,4 +1,4 @@
-// The sample cluster of the end-to-end measurement: the demo's, with a deployment for each lane.
+// Benchmark process that serves the demo's cluster with one Deployment for each end-to-end load worker.
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { deploymentOf } from "./change-load.ts";
 import { sampleCluster } from "./sample-cluster.ts";

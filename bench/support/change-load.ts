@@ -1,4 +1,4 @@
-// Changes asked for, countersigned twice and carried out, by people of the local Slack: lanes of three who work side by side.
+// Generates end-to-end load: teams of three local Slack users request and approve changes in parallel.
 import type { Change } from "../../demo/slack/hub.ts";
 import type { LocalSlack } from "../../demo/slack/local-slack.ts";
 import type { Message, ViewRecord } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// The local Slack of the end-to-end measurement with its people and 200 channels, and the hands that work in it.
+// Benchmark process that runs the local Slack, with its users and 200 channels, and the end-to-end load.
 import { channel, defaultChannels, defaultUsergroups, defaultUsers, person } from "../../demo/slack/seed.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { laneOf, makeLoad, type Round } from "./change-load.ts";

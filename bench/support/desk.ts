@@ -1,4 +1,4 @@
-// Dispatch over a real store without Slack: what votes and executions are measured on.
+// Opens dispatch on a real store without Slack, for benchmarks of votes and executions.
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `diagnose` from the facts to the words, as people whom the cluster knows by their own names.
+// Benchmark process that runs `diagnose`, from facts to message, as impersonated users.
 import { randomBytes } from "node:crypto";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { seeDiagnosis } from "../../src/commands/cluster/diagnose.ts";

@@ -1,4 +1,4 @@
-// The verbs that read Helm releases, in a process whose peak memory is theirs alone.
+// Benchmark process that runs only the verbs that read Helm releases, to measure their peak memory.
 
 import { randomBytes } from "node:crypto";
 import { helmHistory } from "../../src/commands/helm/history.ts";

@@ -1,4 +1,4 @@
-// A process that only imports the packages that the bot imports to run in HTTP mode: what idle memory is compared with.
+// Benchmark baseline for idle memory: imports the packages that the bot needs in HTTP mode, and nothing else.
 import "@kubernetes/client-node";
 import "@slack/bolt";
 import "@slack/web-api";

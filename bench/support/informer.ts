@@ -1,4 +1,4 @@
-// client-node's own informers over all pods of each cluster, for their memory.
+// Benchmark baseline for cache memory: runs client-node's informers over all pods of each cluster.
 import {
   CoreV1Api,
   type Informer,

@@ -1,4 +1,4 @@
-// The ready answers of the benchmarks' Kubernetes API: discovery, lists in pages, and tables, each made once.
+// Precomputes the responses of the benchmarks' Kubernetes API: discovery, paged lists and tables.
 import { deployment, type Made, namespaceName, node, podsOf, type Shape, workloadName } from "./pods.ts";
 
 export interface Wanted {

@@ -1,5 +1,5 @@
-// A server with the Kubernetes API that has every answer ready as bytes: whoever asks it waits for no server's work, so that
-// what is compared with the cache is the least that asking can cost.
+// Benchmark process that serves precomputed Kubernetes API responses.
+// Clients wait for no server work, so the cache is compared with the cheapest possible request.
 import { writeFileSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import { addressOf } from "./address.ts";

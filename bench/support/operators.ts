@@ -1,4 +1,4 @@
-// Operators of the kit with 20 resources each, in a process of their own, so that their CPU is not the bot's.
+// Benchmark process that runs operator-kit operators with 20 resources each, so their CPU time is not the bot's.
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openNats } from "../../src/integrations/nats/broker.ts";
 import { seed } from "../../src/integrations/operators/stand-in.ts";

@@ -1,4 +1,4 @@
-// The bot's watch caches alone, filled from a server, for their memory.
+// Benchmark process that fills only the bot's watch caches, to measure their memory.
 import { randomBytes } from "node:crypto";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";

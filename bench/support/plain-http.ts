@@ -1,4 +1,4 @@
-// node:http with Slack's HMAC and nothing else: the floor under every receiver, for the record.
+// Benchmark baseline: node:http with Slack's HMAC check and nothing else.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { addressOf } from "./address.ts";

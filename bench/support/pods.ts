@@ -1,4 +1,4 @@
-// Pods, deployments and nodes of the size that clusters have: some 6 kB a pod, of which a third is managed fields.
+// Generates pods, Deployments and nodes of realistic size: about 6 kB a pod, a third of it managed fields.
 import { createHash } from "node:crypto";
 
 export interface Shape {

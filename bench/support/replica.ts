@@ -1,4 +1,4 @@
-// One replica of the bot on a database, in Socket Mode, to be measured: as it runs in production, but for Slack's pace.
+// Benchmark process that runs one bot replica in Socket Mode, as in production. Rate limiting is optional.
 
 import { startBot } from "../../src/app/start-bot.ts";
 import { openLog } from "../../src/cli/log.ts";

@@ -1,4 +1,4 @@
-// The demo's cluster for a measurement, with the kubeconfig of the bot.
+// Starts the demo's cluster for a benchmark and writes the bot's kubeconfig.
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 

@@ -1,4 +1,4 @@
-// A measured process's own side: says when it is ready, answers questions, ends with its parent.
+// The child side of a benchmark process: reports readiness, answers queries and exits with its parent.
 import { getHeapSpaceStatistics } from "node:v8";
 import type { PartMessage, Usage } from "./start-part.ts";
 

@@ -1,4 +1,4 @@
-// A process that is measured, seen from the benchmark: what it said when it was ready, questions, and its end.
+// The parent side of a benchmark process: starts it, waits until it is ready, queries it and stops it.
 import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
 

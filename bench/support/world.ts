@@ -1,4 +1,4 @@
-// The outside of a measured bot, in a process of its own: the local Slack with fifty people, and the sample cluster.
+// Benchmark process that runs the local Slack with fifty users, and the sample cluster.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

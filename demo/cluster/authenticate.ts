@@ -1,4 +1,4 @@
-// Who asks: bearer tokens, given at the start or issued for service accounts, as the API server reads them.
+// Authenticates bearer tokens in the sample cluster: those given at start-up and those of service accounts.
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { ObjectKey } from "./object.ts";

@@ -1,4 +1,4 @@
-// Who may do what: RBAC over the stored roles and bindings, as plugin/pkg/auth/authorizer/rbac does.
+// Authorizes requests by RBAC over the stored roles and bindings, as plugin/pkg/auth/authorizer/rbac does.
 import type { User } from "./authenticate.ts";
 import { asList, asObjects, asString, at, type JsonObject } from "./json.ts";
 import type { KubeObject } from "./object.ts";

@@ -1,4 +1,4 @@
-// What every fresh cluster holds: its namespaces, the default roles, and three nodes.
+// The objects that every new sample cluster has: namespaces, default roles and three nodes.
 import type { JsonObject } from "./json.ts";
 import { apiTime } from "./object.ts";
 

@@ -1,4 +1,4 @@
-// One authorised request on a resource, and what its query asks for.
+// Represents an authorized request on a resource, and reads its query options and body.
 import type { ServerResponse } from "node:http";
 import type { Tokens, User } from "./authenticate.ts";
 import type { Authorizer } from "./authorize.ts";

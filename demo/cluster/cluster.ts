@@ -1,4 +1,4 @@
-// The sample cluster: an HTTP server that answers as a kube-apiserver 1.36 with its controllers, for the demo and the tests.
+// The sample cluster for the demo and tests: an HTTP server that imitates kube-apiserver 1.36 and its controllers.
 
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";

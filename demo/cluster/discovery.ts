@@ -1,4 +1,4 @@
-// Discovery: which groups, versions and resources there are, in the old form and in the aggregated one.
+// Serves API discovery (groups, versions and resources) in the legacy and the aggregated format.
 import type { JsonObject } from "./json.ts";
 import type { Kind, Kinds } from "./kinds.ts";
 

@@ -1,4 +1,4 @@
-// Faults that a test orders: an answer that fails, hangs, breaks off, or is lost after the deed was done.
+// Injects faults into the sample cluster: a response fails, hangs, breaks off, or is lost after the write.
 
 export interface RequestFacts {
   readonly method: string;

@@ -1,4 +1,4 @@
-// Garbage collection: what happens to the objects that name a deleted one as their owner, and to a namespace's content.
+// Garbage collection in the sample cluster: handles the dependents of deleted objects and namespaces.
 import { asObjects, asString, clone } from "./json.ts";
 import type { Kind } from "./kinds.ts";
 import { type KubeObject, keyOf } from "./object.ts";

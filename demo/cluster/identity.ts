@@ -1,4 +1,4 @@
-// Names and ids that the server makes up: uids, name suffixes and hashes, repeatable from one seed.
+// Generates uids, name suffixes and hashes for the sample cluster, repeatably from one seed.
 import { createHash } from "node:crypto";
 import { canonicalText, type Json } from "./json.ts";
 

@@ -1,4 +1,4 @@
-// Acting as somebody else: the impersonation headers, and whether the asker may.
+// Reads the impersonation headers and checks whether the caller may impersonate that user.
 import type { IncomingMessage } from "node:http";
 import type { User } from "./authenticate.ts";
 import type { Asked, Authorizer } from "./authorize.ts";

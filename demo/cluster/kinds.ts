@@ -1,4 +1,4 @@
-// Which kinds the sample cluster serves: the built-in ones as a table, custom ones added while it runs.
+// Lists the kinds that the sample cluster serves: the built-in ones, and custom ones added at run time.
 import type { JsonObject } from "./json.ts";
 import type { Struct } from "./schema/types.ts";
 

@@ -1,4 +1,4 @@
-// A Kubernetes object as the sample cluster stores it, and the questions every part asks of one.
+// The type of a Kubernetes object as the sample cluster stores it, with common accessors.
 import { asObjects, asString, type JsonObject } from "./json.ts";
 
 export interface ObjectMeta extends JsonObject {

@@ -1,4 +1,4 @@
-// Direct access to the objects of a sample cluster, for tests that play somebody else.
+// Gives tests direct access to the objects of a sample cluster, to simulate changes by other actors.
 import { asObject, asString, clone, type JsonObject } from "./json.ts";
 import type { Kind } from "./kinds.ts";
 import { apiTime, type KubeObject } from "./object.ts";

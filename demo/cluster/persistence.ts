@@ -1,4 +1,4 @@
-// Keeping a sample cluster on disk, so that the demo goes on where it stopped.
+// Saves a sample cluster to disk and loads it, so that the demo resumes where it stopped.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import type { Storage } from "./storage.ts";
 import type { Timeline } from "./timeline.ts";

@@ -1,4 +1,4 @@
-// Creating, changing and deleting stored objects: the path every write takes, whoever asks.
+// Creates, updates and deletes stored objects. Every write to the sample cluster goes through here.
 import { afterApply, afterUpdate, type Writer } from "./apply/ownership.ts";
 import { collectDependents } from "./garbage.ts";
 import type { Ids } from "./identity.ts";

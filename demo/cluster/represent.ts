@@ -1,4 +1,4 @@
-// The form an answer takes: as stored, as a Table for kubectl, or metadata only, by the Accept header.
+// Formats a response as the Accept header asks: the stored object, a Table for kubectl, or metadata only.
 import type { Call } from "./call.ts";
 import { eventInGroup } from "./event-view.ts";
 import type { Json, JsonObject } from "./json.ts";

@@ -1,4 +1,4 @@
-// Every request the server got: who, as whom, what, and what it was answered.
+// Records every request to the sample cluster: user, impersonated user, operation and response.
 
 export interface RequestEntry {
   readonly method: string;

@@ -1,4 +1,4 @@
-// What a request asks for, read from its method and path as apiserver's RequestInfoFactory does.
+// Parses a request's method and path, as the API server's RequestInfoFactory does.
 
 export interface RequestInfo {
   readonly method: string;

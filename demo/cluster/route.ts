@@ -1,4 +1,4 @@
-// From an authorised request to the endpoint that answers it.
+// Routes an authorized request to its endpoint.
 import { type Answer, type Backend, bodyObject, type Call, json } from "./call.ts";
 import { aggregated, coreVersions, groupEntry, groupList, resourceList, VERSION } from "./discovery.ts";
 import { evict } from "./endpoints/eviction.ts";

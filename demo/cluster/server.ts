@@ -1,4 +1,4 @@
-// The HTTP side of the sample cluster: one request from its first byte to its answer.
+// The HTTP server of the sample cluster, which handles each request from arrival to response.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { User } from "./authenticate.ts";

@@ -1,4 +1,4 @@
-// Where the objects of the sample cluster live: one revision counter, the events since, and who listens to them.
+// Stores the sample cluster's objects, with one revision counter, recent events and their listeners.
 
 import { type KubeObject, keyOf, type ObjectKey } from "./object.ts";
 import { type ApiError, expired } from "./status.ts";

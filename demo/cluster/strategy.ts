@@ -1,4 +1,4 @@
-// What each kind lets a writer change: status and spec kept apart, generations, and the fields its endpoints reset.
+// Per-kind write rules: separates status from spec, counts generations and resets protected fields.
 import type { FieldPath } from "./apply/field-set.ts";
 import { asList, asObjects, asStrings, at, clone, ensureObject, equal, type JsonObject } from "./json.ts";
 import type { Kind } from "./kinds.ts";

@@ -1,4 +1,4 @@
-// The columns of what leads traffic to pods, and of quotas (pkg/printers/internalversion/printers.go).
+// Table columns for networking kinds and quotas, from pkg/printers/internalversion/printers.go.
 import { asNumber, asObjects, asString, asStrings, at, type Json } from "./json.ts";
 import type { KubeObject } from "./object.ts";
 import { age } from "./table-age.ts";

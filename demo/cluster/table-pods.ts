@@ -1,4 +1,4 @@
-// The row of a pod: ready containers, the one word for its state, restarts and where it runs.
+// Builds a pod's table row: ready containers, status, restarts and node.
 import { asNumber, asObjects, asString, at, type Json, type JsonObject } from "./json.ts";
 import type { KubeObject } from "./object.ts";
 import { age } from "./table-age.ts";

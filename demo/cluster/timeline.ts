@@ -1,4 +1,4 @@
-// The clock of the sample cluster: everything that happens later is a task on it, stepped by tests or run in real time.
+// The sample cluster's clock and task scheduler, which tests step or which runs in real time.
 
 export interface Timeline {
   /** Milliseconds since 1970. */

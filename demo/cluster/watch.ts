@@ -1,4 +1,4 @@
-// Watches: streams of changes from a resourceVersion on, with bookmarks, and the ways they end.
+// Serves watches: streams changes from a resourceVersion, sends bookmarks and ends the streams.
 import type { ServerResponse } from "node:http";
 import type { Call } from "./call.ts";
 import { selection } from "./endpoints/read.ts";

@@ -1,4 +1,4 @@
-// The rules every write of an object keeps: its identity, when nothing changed, and when it may go.
+// Rules for every write of an object: immutable identity, no-op detection and deletion preconditions.
 import { asString, equal, isObject, type JsonObject } from "./json.ts";
 import { apiVersionOf, type Kind } from "./kinds.ts";
 import type { KubeObject } from "./object.ts";

@@ -1,4 +1,4 @@
-// Bodies of server-side apply: YAML, of which JSON is a part.
+// Parses the YAML or JSON body of a server-side apply.
 import { type Document, isScalar, parseDocument, visit } from "yaml";
 import { isObject, type Json, type JsonObject } from "./json.ts";
 import { badRequest } from "./status.ts";

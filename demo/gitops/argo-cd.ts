@@ -1,4 +1,5 @@
-// A stand-in for Argo CD's application controller (controller/appcontroller.go). Each round takes one step, so it lags as the real one does.
+// A fake of Argo CD's application controller (controller/appcontroller.go).
+// Each round takes one step, so it lags as the real one does.
 
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";

@@ -1,4 +1,5 @@
-// A stand-in for Flux's kustomize-controller. It applies at its interval or when asked, and leaves a suspended object's status as it is.
+// A fake of Flux's kustomize-controller.
+// It applies at its interval or on request, and leaves the status of a suspended object unchanged.
 
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { readDuration } from "../../src/core/verbs/params.ts";

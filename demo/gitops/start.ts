@@ -1,4 +1,4 @@
-// Runs the stand-ins for Argo CD and Flux against any API server.
+// Runs the fake Argo CD and Flux controllers against any API server.
 import { join } from "node:path";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { SampleCluster } from "../cluster/cluster.ts";

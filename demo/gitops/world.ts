@@ -1,4 +1,4 @@
-// What the stand-ins for Argo CD and Flux share: an API server, repositories in memory, and a server-side apply.
+// Shared context of the fake Argo CD and Flux: an API server, in-memory repositories and server-side apply.
 
 import { asClusterName } from "../../src/core/ids.ts";
 import { at, type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";

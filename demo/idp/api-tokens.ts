@@ -1,4 +1,4 @@
-// Tokens for an API: JWT access tokens (RFC 9068), and refresh tokens that are good once (RFC 9700, section 4.14.2).
+// Issues JWT access tokens (RFC 9068) and single-use refresh tokens (RFC 9700, section 4.14.2).
 import type { TokenKey } from "../sign-in/jwt.ts";
 
 const ACCESS_SECONDS = 600;

@@ -1,4 +1,4 @@
-// Which browser is whom, and which visits are open: kept in memory, so a restart signs everybody out.
+// Keeps browser sessions and pending sign-ins in memory, so a restart signs everybody out.
 import type { Session, Visit } from "./next.ts";
 
 const SESSION_MS = 8 * 3_600_000;

@@ -1,4 +1,4 @@
-// The demo's identity provider: a small OpenID Provider on this machine, with the six people one can be.
+// Starts the demo's identity provider, a small local OpenID Provider with six users.
 import { randomBytes } from "node:crypto";
 import { createServer, type Server } from "node:http";
 import { makeCodes } from "../sign-in/codes.ts";

@@ -1,4 +1,4 @@
-// What a browser must show or say next, before it is sent back: pure.
+// Decides the next step of a sign-in at the demo's identity provider. Pure.
 import type { DirectoryPerson } from "./people.ts";
 import { PASSWORD, SECURITY_KEY } from "./people.ts";
 import type { AuthorizationRequest } from "./request.ts";

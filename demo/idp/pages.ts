@@ -1,4 +1,4 @@
-// The pages of the demo's sign-in: who are you, and touch your key. Plain forms, no script.
+// Renders the demo's sign-in pages, the user picker and the security key prompt, as plain forms without scripts.
 import type { ServerResponse } from "node:http";
 import { html, sendPage } from "../sign-in/html.ts";
 import type { Session } from "./next.ts";

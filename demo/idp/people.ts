@@ -1,4 +1,4 @@
-// The people of the demo's company as its directory knows them, and the strengths of its sign-in.
+// The users of the demo's identity provider, and its authentication levels.
 
 export interface DirectoryPerson {
   /** Never given to anybody else, unlike names and addresses. */

@@ -1,4 +1,4 @@
-// Programs register themselves (RFC 7591), always as public clients: so an agent connects with the bot's address alone.
+// Dynamic client registration (RFC 7591), always as a public client, so an agent needs only the bot's address.
 import { type Json, listAt, textAt } from "../../src/core/json/json.ts";
 import type { TokenAnswer, TokenParts } from "./token.ts";
 

@@ -1,4 +1,4 @@
-// One authorization request, read and judged: pure. OpenID Connect Core 1.0, section 3.1.2; RFC 7636.
+// Parses and validates an authorization request (OpenID Connect Core 1.0, section 3.1.2; RFC 7636). Pure.
 
 export interface IdpClient {
   readonly clientId: string;

@@ -1,4 +1,4 @@
-// The identity provider's addresses: discovery, keys, the sign-in's pages and their buttons, the exchange of codes.
+// Routes of the demo's identity provider: discovery, keys, sign-in pages and the code exchange.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { cookie, cookieOf, isFromHere } from "../sign-in/cookies.ts";
 import { redirect } from "../sign-in/html.ts";

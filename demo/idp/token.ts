@@ -1,4 +1,4 @@
-// The token endpoint: a code, its verifier and the client's secret against tokens (RFC 6749, sections 2.3.1, 4.1.3, 5, 6).
+// The token endpoint: exchanges a code, verifier and client secret for tokens (RFC 6749, 2.3.1, 4.1.3, 5, 6).
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { Codes } from "../sign-in/codes.ts";
 import { halfHash } from "../sign-in/jwt.ts";

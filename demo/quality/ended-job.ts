@@ -1,4 +1,4 @@
-// A Job of a CronJob that has ended some time ago, with its pod.
+// Adds a finished Job of a CronJob, with its pod, to the sample cluster.
 import { asObject, asObjects, asString, at, clone } from "../cluster/json.ts";
 import { apiTime, controllerReference, type KubeObject } from "../cluster/object.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";

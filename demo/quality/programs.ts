@@ -1,4 +1,4 @@
-// What the data team's Jobs print: the load that failed last night, and validations whose results follow from the loads before them.
+// Generates the logs of the data team's Jobs: last night's failed load, and validations of the earlier loads.
 import type { Output, Program } from "../cluster/controllers/context.ts";
 import { asString, at } from "../cluster/json.ts";
 import type { KubeObject } from "../cluster/object.ts";

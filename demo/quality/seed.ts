@@ -1,4 +1,4 @@
-// The data team's last week: two datasets with a validation each night, and last night's load that failed.
+// Seeds the data team's last week: two datasets with nightly validations, and last night's failed load.
 import { asObject, type JsonObject } from "../cluster/json.ts";
 import { apiTime } from "../cluster/object.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";

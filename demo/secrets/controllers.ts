@@ -1,4 +1,4 @@
-// Stand-ins for cert-manager 1.21 and External Secrets 1.3: what one round of each writes, as their source has it.
+// Fakes of cert-manager 1.21 and External Secrets 1.3: the writes of one reconcile round, following their source.
 import { X509Certificate } from "node:crypto";
 import { digestOf } from "../../src/core/json/digest.ts";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// The few ASN.1 DER shapes that an X.509 certificate is written in (ITU-T X.690).
+// Encodes the few ASN.1 DER types that an X.509 certificate needs (ITU-T X.690).
 
 const joined = (...parts: readonly Uint8Array[]) => Buffer.concat(parts);
 

@@ -1,4 +1,4 @@
-// Where the demo's sign-in stands: ports of this machine that the configuration names, so they are chosen before anything listens.
+// Chooses the local ports of the demo's sign-in. The configuration names them, so this runs before any server.
 import { createServer } from "node:net";
 
 export interface SignInAddresses {

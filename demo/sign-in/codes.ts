@@ -1,4 +1,4 @@
-// Authorization codes: unguessable, good once, and only for a short time (RFC 6749, section 4.1.2).
+// Issues and redeems unguessable, single-use, short-lived authorization codes (RFC 6749, section 4.1.2).
 
 export interface Codes<T> {
   readonly issue: (what: T) => string;

@@ -1,4 +1,5 @@
-// Cookies of the local sign-ins. A browser keeps one jar for all ports of 127.0.0.1, so every server's name is its own.
+// Reads and sets the cookies of the local sign-ins.
+// A browser shares cookies across all ports of 127.0.0.1, so each server uses its own cookie name.
 import type { IncomingMessage } from "node:http";
 
 export type CookieName = "local-slack-user" | "demo-idp-browser";

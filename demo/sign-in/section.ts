@@ -1,4 +1,4 @@
-// The parts of the demo's configuration that are there because people can sign in: who they are in the cluster, and what it takes.
+// The parts of the demo's configuration that depend on sign-in: identity, impersonation, access and agents.
 import { SECURITY_KEY } from "../idp/people.ts";
 import { originOf, type SignInAddresses } from "./addresses.ts";
 

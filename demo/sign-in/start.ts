@@ -1,4 +1,4 @@
-// The demo's two sign-ins as one thing: its identity provider, and the client of the local Slack's app.
+// Starts both sign-ins of the demo: its identity provider, and the OAuth client of the local Slack app.
 import { randomBytes } from "node:crypto";
 import { resourceOf } from "../../src/core/config/agent-oauth.ts";
 import { type LocalIdp, startLocalIdp } from "../idp/idp.ts";

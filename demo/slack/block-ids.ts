@@ -1,4 +1,4 @@
-// Fills in what Slack fills in: block ids and action ids that the app left out; and finds elements by them.
+// Fills in missing block ids and action ids as Slack does, and finds elements by them.
 
 import { isObj, objsOf, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";

@@ -1,4 +1,4 @@
-// The time of the local Slack: the system's, or one that a test moves by hand.
+// The clock of the local Slack: the system's, or one that a test advances.
 
 /** Runs a thing later; the returned function calls it off. */
 export interface Clock {

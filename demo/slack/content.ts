@@ -1,4 +1,4 @@
-// What the app wants a message to say, judged by Slack's rules: chat.*, response URLs and acknowledgements come through here.
+// Validates message content from chat.*, response URLs and acknowledgements by Slack's rules.
 import { checkBlocks, MAX_MESSAGE_BLOCKS_CHARS } from "./check/blocks.ts";
 import { isObj, listOf, objsOf, parseJson, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";

@@ -1,4 +1,4 @@
-// Brings things to the app: asks once and waits three seconds, or announces an event and tries again as Slack does.
+// Delivers payloads to the app as Slack does: commands once with a three-second timeout, events with retries.
 import type { Clock } from "./clock.ts";
 import { ACK_MS, type Answer, type Envelope, type Line, type Retry } from "./line.ts";
 import type { Log } from "./log.ts";

@@ -1,4 +1,4 @@
-// Ends a connection as a broken network does.
+// Resets a socket to simulate a broken network.
 import type { Socket } from "node:net";
 
 /**

@@ -1,4 +1,4 @@
-// Carries out a fault on an HTTP answer: before the call takes effect, or after it.
+// Applies an injected fault to an HTTP response, before or after the call takes effect.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { cutOff } from "./cut-off.ts";
 import type { Fault } from "./faults.ts";

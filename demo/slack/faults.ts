@@ -1,4 +1,4 @@
-// Faults on order: the next answers of a method fail in a chosen way, as networks and Slack do.
+// Lets tests inject faults into the next responses of a Slack Web API method.
 
 export type Fault =
   | { readonly status: number }

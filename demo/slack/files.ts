@@ -1,4 +1,4 @@
-// Files: kept with their bytes, uploaded by people or the app, downloaded with a token.
+// Stores the local Slack's files: uploads by users or the app, and downloads with a token.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { spoil, strike } from "./fault-effects.ts";
 import { readBody, sendText } from "./http.ts";

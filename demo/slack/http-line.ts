@@ -1,4 +1,4 @@
-// HTTP mode: signed requests to the app's request URL, and their answers read as Slack reads them.
+// The HTTP mode transport: sends signed requests to the app and reads its responses as Slack does.
 import { createHmac } from "node:crypto";
 import type { Clock } from "./clock.ts";
 import type { AppSettings } from "./inside.ts";

@@ -1,4 +1,4 @@
-// Small things every HTTP answer here needs: reading a body whole, sending JSON.
+// HTTP helpers of the local Slack: read a whole body, send JSON or text.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Obj } from "./records.ts";
 

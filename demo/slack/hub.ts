@@ -1,4 +1,4 @@
-// Tells whoever listens (the page, waiting tests, the file on disk) that something in the workspace changed.
+// Broadcasts workspace changes to listeners: the page, waiting tests and the file on disk.
 import type { Message, ViewRecord } from "./records.ts";
 
 export type Change =

@@ -1,4 +1,4 @@
-// The parts of the local Slack as its own modules see them; composed once, in start.ts.
+// The internal context that the local Slack's modules share. start.ts builds it.
 import type { Clock } from "./clock.ts";
 import type { Courier } from "./courier.ts";
 import type { Faults } from "./faults.ts";

@@ -1,4 +1,4 @@
-// One way to reach the app (Socket Mode or HTTP): what is sent, and what came back in time.
+// The interface of a transport to the app (Socket Mode or HTTP): envelopes and acknowledgements.
 import type { Obj } from "./records.ts";
 
 /** Slack waits this long for an acknowledgement. Source: docs.slack.dev/interactivity/handling-user-interaction. */

@@ -1,4 +1,4 @@
-// What programs see of the local Slack: how to start it, how to act in it, look at it and break it.
+// The public interface of the local Slack: start it, act in it, inspect it and inject faults.
 
 import type { Clock } from "./clock.ts";
 import type { Fault } from "./faults.ts";

@@ -1,4 +1,4 @@
-// What the local Slack saw of the app: every Web API call, and every breach of a Slack rule.
+// Records the app's Web API calls and its violations of Slack's rules.
 import type { Clock } from "./clock.ts";
 import type { Hub } from "./hub.ts";
 import type { Obj } from "./records.ts";

@@ -1,4 +1,4 @@
-// The life of a message: posted, edited, deleted, reacted to; each step is told to the app where Slack would tell it.
+// Posts, edits, deletes and reacts to messages, and sends the app the events that Slack would send.
 
 import { fillIds } from "./block-ids.ts";
 import { fileShared, messageChanged, messageDeleted, messagePosted, reactionAdded } from "./events.ts";

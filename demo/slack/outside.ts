@@ -1,4 +1,4 @@
-// Makes the program's view of a running local Slack out of its inner parts.
+// Builds the public `LocalSlack` object from the internal context.
 
 import type { HttpLine } from "./http-line.ts";
 import type { AppSettings, Inside } from "./inside.ts";

@@ -1,4 +1,4 @@
-// Recognises the page's acts in what came from the browser, field by field.
+// Validates the actions that the browser page sends, field by field.
 import type { PageAct } from "./page-protocol.ts";
 import { isObj } from "./read.ts";
 import type { Obj } from "./records.ts";

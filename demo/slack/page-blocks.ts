@@ -1,4 +1,4 @@
-// Hands checked blocks and views to the page under the names of @slack/types: the checker has judged their shape before.
+// Narrows already validated blocks and views to the types of @slack/types for the page.
 import type { HomeView, KnownBlock, ModalView } from "@slack/types";
 import { isObj } from "./read.ts";
 import type { Obj } from "./records.ts";

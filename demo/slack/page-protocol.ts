@@ -1,4 +1,4 @@
-// What the page of the local Slack and its server say to each other: JSON over HTTP, and one stream of events per viewer.
+// The protocol between the local Slack's page and its server: JSON over HTTP, and one event stream per viewer.
 import type { HomeView, KnownBlock, ModalView } from "@slack/types";
 
 /** A person one can be on the page. */

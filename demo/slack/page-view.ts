@@ -1,4 +1,4 @@
-// What one person sees on the page: the state to draw first, then each change as it happens.
+// Builds one user's view of the page: the initial state, then a stream of changes.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { sendText } from "./http.ts";

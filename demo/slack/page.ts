@@ -1,4 +1,5 @@
-// Serves the page: its static files, its JSON, its stream of changes. People choose freely who they are; nothing here is secret.
+// Serves the local Slack's page: static files, JSON and a stream of changes.
+// Users choose freely who they are; nothing here is secret.
 
 import { readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";

@@ -1,4 +1,5 @@
-// Keeps the workspace in one JSON file between runs; the file is replaced whole, so a crash leaves the old one or the new.
+// Saves the workspace to one JSON file between runs.
+// The file is replaced atomically, so a crash leaves the old or the new one.
 import {
   closeSync,
   existsSync,

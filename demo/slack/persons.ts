@@ -1,4 +1,4 @@
-// Acting as one of the people in tests: what a hand would do, in one line each.
+// Lets tests act as a user of the local Slack, with one call for each action.
 import { perform } from "./acts/act.ts";
 import { findElement, placeOf } from "./acts/click.ts";
 import { command } from "./acts/command.ts";

@@ -1,4 +1,4 @@
-// Looks into values that came from outside: JSON of unknown shape, read field by field.
+// Reads fields from untrusted JSON of unknown shape.
 import type { Obj } from "./records.ts";
 
 export function isObj(value: unknown): value is Obj {

@@ -1,4 +1,4 @@
-// The records of the local workspace: people, conversations, messages, files, views, as Slack's own words name them.
+// The record types of the local Slack workspace: users, conversations, messages, files and views.
 
 /** A JSON object whose fields are not known until they have been looked at. */
 export type Obj = Readonly<Record<string, unknown>>;

@@ -1,4 +1,5 @@
-// response_url: five answers in thirty minutes, for one person's eyes unless they say otherwise. Source: docs.slack.dev/interactivity/handling-user-interaction.
+// Serves response_url: five replies within thirty minutes, ephemeral by default.
+// Source: docs.slack.dev/interactivity/handling-user-interaction.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { readContent } from "./content.ts";
 import { spoil, strike } from "./fault-effects.ts";

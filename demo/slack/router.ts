@@ -1,4 +1,4 @@
-// Sends each HTTP request to the part that answers it.
+// Routes each HTTP request of the local Slack to its handler.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { serveDownload } from "./files.ts";
 import { sendJson, sendText } from "./http.ts";

@@ -1,4 +1,4 @@
-// The company one meets in the local Slack: six people one can be, a few odd accounts, groups and channels.
+// The initial data of the local Slack: six selectable users, a few special accounts, groups and channels.
 import type { Channel, CommandSetting, ShortcutSetting, User, Usergroup } from "./records.ts";
 
 export const TEAM = { id: "T0LOCAL01", name: "Acme Robotics", domain: "acme-robotics" } as const;

@@ -1,4 +1,5 @@
-// Slack hands emoji to apps as `:name:`. Source: docs.slack.dev/messaging/formatting-message-text.
+// Converts emoji to `:name:`, as Slack sends them to apps.
+// Source: docs.slack.dev/messaging/formatting-message-text.
 import { EMOJI } from "./page/text/emoji.js";
 import { isObj } from "./read.ts";
 

@@ -1,4 +1,4 @@
-// Puts the local Slack together and lets it listen on 127.0.0.1.
+// Assembles the local Slack and starts it on 127.0.0.1.
 import { randomUUID } from "node:crypto";
 import { createServer, type Server } from "node:http";
 import { systemClock } from "./clock.ts";

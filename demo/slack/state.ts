@@ -1,4 +1,4 @@
-// All that the local workspace remembers, and the few ways to change it; each change is told to the hub.
+// Holds the state of the local Slack workspace and publishes each change to the hub.
 import type { Clock } from "./clock.ts";
 import type { Hub } from "./hub.ts";
 import type { Channel, Message, StoredFile, User, Usergroup, ViewRecord } from "./records.ts";

@@ -1,4 +1,4 @@
-// Things Slack hands out that wear out: trigger ids (once, 3 s) and response URLs (five times, 30 minutes).
+// Issues Slack's expiring tokens: trigger ids (one use, 3 s) and response URLs (five uses, 30 minutes).
 import type { Clock } from "./clock.ts";
 import type { Message } from "./records.ts";
 

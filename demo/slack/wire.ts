@@ -1,4 +1,4 @@
-// People, conversations, messages, files and views as Slack writes them in answers and payloads.
+// Serializes users, conversations, messages, files and views in Slack's JSON format.
 import type { Inside } from "./inside.ts";
 import type { Channel, Enterprise, Message, Obj, StoredFile, User, ViewRecord } from "./records.ts";
 import { APP_ID, BOT_ID, BOT_USER, SLACKBOT, TEAM } from "./seed.ts";

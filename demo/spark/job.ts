@@ -1,4 +1,5 @@
-// What Spark and the kubelet do in a run. A job says in sparkConf what it needs: `spark.demo.needs: executor overhead 1g`, or `for ever`.
+// Simulates what Spark and the kubelet do during a run.
+// A job declares its needs in sparkConf: `spark.demo.needs: executor overhead 1g`, or `for ever`.
 import { type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
 import { appLabel, driverOf, executorsOf, type Role, submissionOf } from "../../src/kubernetes/spark/application.ts";
 import { sparkMiB } from "../../src/kubernetes/spark/memory.ts";

@@ -1,4 +1,5 @@
-// A stand-in for the Spark Operator 2.5, one state at a time: internal/controller/sparkapplication. Pure, so any API server can run it.
+// A fake Spark Operator 2.5 (internal/controller/sparkapplication) that advances one state at a time.
+// It is pure, so it can run against any API server.
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { hasEnded, isSuspended, stateOf } from "../../src/kubernetes/spark/application.ts";

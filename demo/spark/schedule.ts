@@ -1,4 +1,5 @@
-// The stand-in's step for a ScheduledSparkApplication: internal/controller/scheduledsparkapplication. It ignores concurrencyPolicy.
+// The fake Spark Operator's step for a ScheduledSparkApplication (internal/controller/scheduledsparkapplication).
+// It ignores concurrencyPolicy.
 
 import { nextTime } from "../../src/core/cron/times.ts";
 import { type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// The approval service, put together: its callers with their tokens, its keys, its callbacks and its routes.
+// Wires up the approval service: its callers and their tokens, signing keys, callbacks and routes.
 
 import { randomBytes } from "node:crypto";
 import { serviceSection } from "../core/config/approval-service.ts";
@@ -32,7 +32,7 @@ export function openStatements(base: Base, { accountOf }: Pick<Statements, "acco
 const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) => {
   const got = await call(new URL(url), {
     ...{ method: "POST", headers: { "content-type": "application/jwt" }, body: jws, signal },
-    // Reminders share their hands with it, and nothing of the answer is read but its status.
+    // Short, because callbacks share their workers with reminders. Only the response's status is read.
     ...{ timeoutMs: 5_000, maxBytes: 1_024, keepsEnd: true },
     ...{ privateAddresses: caller.allowPrivateNetwork, ...trustOf(caller) },
   });

@@ -1,4 +1,4 @@
-// What every part of the composition is handed.
+// The shared context (config, secrets, log, clock) that every start-up step receives.
 import type { Config, IdentityConfig } from "../core/config/config.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
@@ -18,26 +18,26 @@ export interface Secrets {
   readonly apiUrl: string | null;
   /** The address of a PostgreSQL database; without one the store is a file in the data directory. */
   readonly databaseUrl?: string | null;
-  /** Of the sign-in, in place of those that the configuration names. */
+  /** Sign-in secrets that replace those named in the configuration. */
   readonly identity?: IdentitySecrets;
   /** Secrets by the environment variables that the configuration names. */
   readonly named?: (name: string) => string | undefined;
 }
 
 export interface Base {
-  /** As it was accepted when the bot started; before that is known, the file's. */
+  /** The accepted configuration at start-up; the file's until that is known. */
   readonly config: Config;
-  /** As it is accepted now: what is asked of it follows an accepted change at once. */
+  /** The currently accepted configuration. It reflects an accepted change at once. */
   readonly inForce: () => Config;
   readonly secrets: Secrets;
   readonly log: Log;
   readonly clock: Clock;
-  /** Why the time cannot be believed now, or null. */
+  /** Why the clock can't be trusted at the moment, or null. */
   readonly wrongClock: () => Refusal | null;
   /** null: the store is a file in the data directory. */
   readonly database: ReachedDatabase | null;
   readonly version: string;
-  /** This process, among all that ever run on the store. */
+  /** An id of this process, unique among all that ever use the store. */
   readonly runner: string;
   readonly closing: Closing;
   readonly bell: Bell;
@@ -46,7 +46,7 @@ export interface Base {
   readonly openProviders?: OpenProviders;
 }
 
-/** Rung when something was written that somebody waits for: jobs, messages, audit records. */
+/** Notifies listeners when jobs, messages or audit records were written. */
 export interface Bell {
   ring(wrote: Rung): void;
   listen(heard: (wrote: Rung) => void): void;
@@ -54,9 +54,9 @@ export interface Bell {
 
 export interface Rung {
   readonly audit: number;
-  /** Jobs that were put. */
+  /** The jobs that were added. */
   readonly put?: readonly Job[];
-  /** The store was found to lack records that it held. */
+  /** Set if the store has lost records that it once held. */
   readonly loss?: Loss;
 }
 
@@ -76,11 +76,11 @@ export interface IdentitySecrets {
   readonly slackClientSecret: string;
 }
 
-/** Opens both providers. A provider that is away is not an error here: `begin` says so each time. */
+/** Opens both providers. An unreachable provider is not an error here: `begin` reports it each time. */
 export type OpenProviders = (of: {
   readonly config: IdentityConfig;
   readonly secrets: IdentitySecrets;
-  /** The workspace that the bot is in, and where Slack is when it is not at its own address. */
+  /** The bot's workspace, and Slack's URL if it is not the real one. */
   readonly slack: { readonly teamId: string; readonly apiUrl: string | null };
   readonly clock: Clock;
   readonly log: Log;

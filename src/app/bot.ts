@@ -18,47 +18,48 @@ import type { OpenProviders, Secrets } from "./base.ts";
 
 export interface BotOptions {
   readonly config: Config;
-  /** Reads the configuration file again; without it the policy that was handed in is all that the file offers. */
+  /** Reads the configuration file again. Without it, `config` counts as the file's content. */
   readonly reread?: () => Config | ConfigErrors;
   readonly secrets: Secrets;
   readonly log: Log;
   readonly clock?: Clock;
-  /** Put over the accepted configuration; for tests of what a file could only say with more around it. */
+  /** Overrides the accepted configuration, for tests of settings that would need a larger file. */
   readonly over?: (accepted: Config) => Config;
-  /** In place of what the configuration calls a linked person in a cluster; for tests. */
+  /** Overrides a linked person's names in a cluster; for tests. */
   readonly clusterNamesOf?: (person: Person, cluster: string) => ClusterNames | null;
-  /** In place of the systems beside Kubernetes that the configuration names; for tests. */
+  /** Replaces the configured access targets outside Kubernetes; for tests. */
   readonly accessTargets?: AccessTargets;
   /** In place of the NATS servers that the configuration names; for the demo and tests. */
   readonly openBroker?: OpenBroker;
-  /** What is known of people beyond Slack's directory, put around it. */
+  /** Wraps Slack's directory to add other knowledge about people. */
   readonly knownOf?: (directory: People) => People;
   /** In place of the providers that the configuration names; for tests. */
   readonly openProviders?: OpenProviders;
-  /** In place of Slack's documented pace; to measure what the bot does where Slack does not hold it up. */
+  /** Replaces Slack's documented rate limits, to measure the bot without them. */
   readonly pace?: Pace;
 }
 
 export interface Bot {
   /** Where it listens for Slack in HTTP mode, and for sign-in pages in both; null where it does neither. */
   readonly port: number | null;
-  /** Where health, readiness and metrics are told; null where the port was taken. */
+  /** The port of health, readiness and metrics; null if it was in use. */
   readonly operationsPort: number | null;
   /** Every path that it answers on either port. `:id` stands for any one part. */
   readonly paths: readonly string[];
   /** Resolves with Slack's reason when the connection ended for good. */
   readonly ended: Promise<string>;
-  /** The kubeconfig of a token grant, for its holder, once. Whoever calls it has asked for the holder's sign-in before. */
+  /** Hands a token grant's kubeconfig to its holder, once. The caller must have verified the holder's sign-in. */
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
-  /** Whether the queue of jobs does its work; without it due jobs are found in the store. */
+  /** The state of the job queue. While it is down, due jobs are found in the store. */
   queue(): QueueState;
-  /** Looks at the configuration file again: another policy is told of, and waits to be countersigned. */
+  /** Reads the configuration file again. A changed policy is announced, and waits for approval. */
   reload(): Promise<void>;
-  /** Takes nothing more in, finishes or hands over what is under way, signs the log, and closes. Safe to call twice. */
+  /**
+   * Stops accepting work, finishes or hands over what is running, signs the audit log, and closes. Safe to call twice.
+   */
   stop(): Promise<void>;
   /**
-   * The same for a replica among others: it says that it is not ready, and still takes what arrives until whoever sends it has
-   * noticed.
+   * Like `stop`, for one of several replicas: it first reports not ready, and keeps serving until senders have noticed.
    */
   leave(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-// A clock that was set, or that lies before the bot's own record, is told, and nothing is changed until it is right again.
+// Blocks changes and posts a notice while the clock has jumped or is behind the newest audit record.
 import { message } from "../core/messages/message.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Store } from "../core/ports/store.ts";
@@ -14,14 +14,14 @@ export interface ClockWatchOptions {
   readonly clock: Clock;
   readonly wrongClock: () => Refusal | null;
   readonly store: Pick<Store, "transact">;
-  /** When the newest record was written before this start: those of the start itself have the time that is in question. */
+  /** The time of the newest audit record from before this start. Later ones use the clock that is in doubt. */
   readonly newestAt: number;
   readonly channelId: string;
-  /** A message was put into the outbox. */
+  /** Called after a message was added to the outbox. */
   readonly told: () => void;
 }
 
-/** Leases, expiries and signatures hang on the time; people notice seconds. */
+/** Leases, expiries and signatures depend on the time, and people notice seconds. */
 const mostMs = 5_000;
 const everyMs = 1_000;
 
@@ -50,7 +50,7 @@ export function watchTheClock(options: ClockWatchOptions): ClockWatch {
   };
 }
 
-/** Of a clock that is carried on from what it was at the start. */
+/** The refusal for a wall clock that has moved away from the steady clock, or null. */
 export function jumpRefusal(skewMs: number): Refusal | null {
   if (Math.abs(skewMs) <= mostMs) return null;
   const seconds = Math.round(Math.abs(skewMs) / 1_000);
@@ -61,7 +61,7 @@ export function jumpRefusal(skewMs: number): Refusal | null {
   );
 }
 
-/** An approval of before would be young again. */
+/** With the clock behind, an old approval would count as fresh again. */
 function before(behindMs: number): Refusal | null {
   if (behindMs <= mostMs) return null;
   return refuse(

@@ -1,9 +1,9 @@
-// What was opened, closed again in reverse order, whatever goes wrong on the way.
+// Collects shutdown steps and runs them in reverse order, even if some fail.
 import type { Log } from "../core/ports/log.ts";
 
 export interface Closing {
   add(step: () => Promise<void>): void;
-  /** Every step is tried, the newest first; twice is once. */
+  /** Runs every step, the newest first. Safe to call twice. */
   close(): Promise<void>;
 }
 

@@ -1,11 +1,11 @@
-// What a linked person is called in a cluster: as impersonation calls them, so that a binding names whoever makes the calls.
+// Gives a linked person's user and groups in a cluster as impersonation sends them, for use in role bindings.
 import type { Config } from "../core/config/config.ts";
 import type { ClusterNames } from "../core/kube/access.ts";
 import type { Person } from "../core/person.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { whoIs } from "../integrations/kubernetes/impersonate.ts";
 
-/** null for who has not signed in, and where the cluster's configuration names nobody. */
+/** Null for a person who is not signed in, and if the cluster's configuration maps nobody. */
 export function clusterNamesIn(config: Config): (person: Person, cluster: string) => ClusterNames | null {
   return (person, name) => {
     const mapping = config.clusters.find((cluster) => cluster.name === name)?.impersonation;

@@ -1,4 +1,4 @@
-// The database that the environment and the configuration name, reached; and what its clock forbids.
+// Connects to the configured PostgreSQL database, and refuses changes if its clock differs from the bot's.
 
 import type { Config } from "../core/config/config.ts";
 import type { Log } from "../core/ports/log.ts";
@@ -11,7 +11,7 @@ import { poolConfig } from "../store/postgres/settings.ts";
 import type { PostgresOptions } from "../store/postgres/single-connection.ts";
 import type { Base, Secrets } from "./base.ts";
 
-/** null: the store is a file in the data directory. Throws with the sentence for whoever starts the bot. */
+/** Null if the store is a file in the data directory. Throws with a message for the admin. */
 export function databaseOptions(
   { database }: Pick<Config, "database">,
   url: string | null,
@@ -26,7 +26,7 @@ export function databaseOptions(
   return { settings, name: urlEnv };
 }
 
-/** For the queue of jobs, which lies in the same database in a schema of its own; null where there is none. */
+/** The options of the job queue, which has its own schema in the same database; null without a database. */
 export function queueDatabase({ config, secrets }: Pick<Base, "config" | "secrets">): PostgresQueueOptions | null {
   const options = databaseOptions(config, secrets.databaseUrl ?? null);
   return options === null ? null : queueDatabaseOf(options);
@@ -47,7 +47,7 @@ export async function reachConfigured(
   return options === null ? null : reachDatabase({ ...options, local: localClock, log });
 }
 
-/** Signatures of Slack's, leases and expiries hang on the time; two clocks that disagree this much are a fault. */
+/** Slack's signatures, leases and expiries depend on the time, so a larger difference is a fault. */
 const maxSkewMs = 5_000;
 
 /** Why nothing may be changed now, or null. */

@@ -1,4 +1,4 @@
-// Dispatch, put together: the surface for people, the handlers for jobs, and what happens at start and end.
+// Assembles dispatch: the handlers for Slack input and for jobs, and the work at start-up and shutdown.
 
 import type { HandedOver } from "../changes/grants/hand-over.ts";
 import type { RequestId } from "../core/ids.ts";
@@ -51,21 +51,21 @@ import { actionPorts } from "./ports.ts";
 
 export interface Dispatch {
   readonly surface: Surface;
-  /** One per kind of job; each finds out from the record whether there is still something to do. */
+  /** One handler per kind of job. Each reads from the store whether there is still something to do. */
   readonly jobs: Omit<JobHandlers, "prune">;
-  /** Told what an execution waits for that is due and whose turn it is not. */
+  /** Reports what a due execution is queued behind. */
   waits(job: Job, behind: Behind): Promise<void>;
-  /** To be called after a message reached Slack: a card that stands whole is where votes begin. */
+  /** Call this after a message reached Slack. Voting begins once a card is completely posted. */
   sent(sent: SentMessage): Promise<void>;
   readonly outbox: OutboxListener;
-  /** Looks for what an earlier process left: executions interrupted; and, from then on, cards posted and not recorded. */
+  /** Recovers what an earlier process left: interrupted executions and, in the background, unrecorded cards. */
   start(): Promise<void>;
-  /** Writes what is gathered and hands over what is watched: to another replica, or to the next start. */
+  /** Flushes buffered reads, and hands watched requests over to another replica or the next start. */
   stop(): Promise<void>;
   readonly handling: Handling;
-  /** A vote with the proof of the sign-in that was made, and used up, for exactly it. */
+  /** Casts a vote with the proof of the sign-in that was made and used up for exactly this vote. */
   castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
-  /** The kubeconfig of a token grant, for its holder alone, once; for the page that asks for the same sign-in before. */
+  /** Gives a token grant's kubeconfig to its holder, once. Used by the page that first asks for the sign-in. */
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
 }
 
@@ -186,7 +186,7 @@ function makeSurface(handling: Handling): Surface {
   };
 }
 
-/** Who clicked, where clicks count; anybody else's click is an event all the same. */
+/** Looks up who clicked, and checks the channel. A refused click is recorded in the audit log. */
 async function personAt(deps: Deps, origin: Origin, channelId: string | null): Promise<Person | Refusal> {
   const { userId } = origin.account;
   const person = await deps.people.person(userId);
@@ -257,7 +257,9 @@ function featureJobs(handling: Handling): Dispatch["jobs"] {
   return Object.fromEntries(allJobKinds.map((kind) => [kind, handlerOf(kind)])) as Dispatch["jobs"];
 }
 
-/** Where no other process can be at work, what a dead one was doing is looked up now, and not when its lease is over. */
+/**
+ * If no other process can be running, a dead one's executions are recovered at once, without waiting for their leases.
+ */
 async function adoptOrphans(deps: Deps): Promise<void> {
   if (!deps.store.exclusive) return;
   const held = await deps.store.requests.list({ states: ["executing", "verifying"], limit: 1_000 });

@@ -1,4 +1,4 @@
-// The dispatcher with everything that it decides by and acts on.
+// Opens the clusters and builds the dispatcher with all of its dependencies.
 
 import { randomBytes } from "node:crypto";
 import { auditView } from "../audit/view.ts";

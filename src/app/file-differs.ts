@@ -1,4 +1,4 @@
-// In what the configuration file differs from what was accepted, which rules: for the log, doctor, and whoever restored a backup.
+// Lists how the configuration file differs from the accepted settings, for the log, `doctor` and restores.
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
@@ -7,7 +7,7 @@ import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
 const mostShown = 5;
 const mostChars = 80;
 
-/** `clusters[0].kubeconfig: "/old" rules, the file has "/new"`; empty where both say the same. */
+/** Lines such as `clusters[0].kubeconfig: "/old" in force, "/new" in the file`; empty if they agree. */
 export function fileDiffers(accepted: JsonObject, file: JsonObject): readonly string[] {
   const lines = fieldDifferences(withoutRunbookSecrets(accepted), withoutRunbookSecrets(file)).map(
     ({ path, before, after }) => `${path}: ${shown(before)} in force, ${shown(after)} in the file`,

@@ -1,9 +1,9 @@
-// How much room is left where the bot writes.
+// Measures the free disk space of the directories that the bot writes to.
 import { statfs } from "node:fs/promises";
 import type { Config } from "../core/config/config.ts";
 import type { FreeSpace } from "./metrics/scrape.ts";
 
-/** Of the directories that are there. */
+/** Skips directories that do not exist. */
 export async function freeSpace({ dataDirectory, audit, retention }: Config): Promise<readonly FreeSpace[]> {
   const archive = retention?.archive ?? null;
   const places = [

@@ -1,4 +1,4 @@
-// Who people are: links laid over Slack's directory, and the way to make them where sign-in is configured.
+// Wires up identity: Slack's directory with linked sign-ins, and the sign-in flow if it is configured.
 import { randomBytes } from "node:crypto";
 import type { IdentityConfig } from "../core/config/config.ts";
 import type { Route } from "../core/http/route.ts";
@@ -24,19 +24,19 @@ import type { Workspace } from "./slack.ts";
 import { signInRoutes } from "./web/sign-in.ts";
 
 export interface OpenedIdentity {
-  /** Slack's directory with links laid over it. */
+  /** Slack's directory, with the linked sign-ins added. */
   readonly people: Directory;
   readonly identity: Identity;
-  /** The Slack account that is linked with a sign-in now, by its member id; null for none. */
+  /** The member id of the Slack account that is linked to a sign-in, or null. */
   readonly accountOf: (subject: Subject) => string | null;
   readonly routes: readonly Route[];
   /** Reads the links again, for those that another replica made or ended. */
   readonly readLinks: () => Promise<void>;
-  /** null where no sign-in is configured: then nobody can approve what takes a fresh one. */
+  /** Null if no sign-in is configured. Then nobody can approve a request that needs a fresh sign-in. */
   readonly offerStepUp: StepUpOffer | null;
 }
 
-/** Kept for aliases only, where no sign-in is configured. */
+/** Without sign-in, links are used for aliases only. */
 const withoutSignIn = { groupMaxAgeMs: 0, stepUpFreshForMs: 0 };
 
 /** Throws when sign-in is configured and its secrets or providers are missing. */
@@ -119,7 +119,7 @@ export function identitySecrets(
   );
 }
 
-/** As Slack and the configuration alone say. */
+/** The person's groups from Slack and the configuration only. */
 function directGroups({ people }: Workspace, person: Person): Person["groups"] {
   const known = people.known(person.account.userId);
   return known === null || isRefusal(known) ? person.groups : known.groups;

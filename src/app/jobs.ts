@@ -1,4 +1,4 @@
-// Who runs what is due: this process from its own store, or several by a queue that the environment names.
+// Starts the job runner: embedded on the store, or on a Redis or PostgreSQL queue for several replicas.
 import type { JobHandlers, Jobs } from "../core/ports/jobs.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
@@ -10,8 +10,8 @@ import type { Base } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 
 /**
- * Redis where the environment names one, else the database where the store is in one, else none. Throws with the sentence for
- * whoever starts the bot when an address cannot be read; whether anybody answers there is seen later, and not needed to start.
+ * Uses Redis if the environment names it, else PostgreSQL if the store is there, else no queue. Throws with a message
+ * for the admin if a URL is malformed. The queue need not be reachable at start-up.
  */
 export async function queueSource(
   { config, secrets }: Pick<Base, "config" | "secrets">,

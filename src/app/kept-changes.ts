@@ -1,10 +1,10 @@
-// What was seen to change in clusters, in a file of the data directory for each, so that a restart forgets little.
+// Saves each cluster's recent changes to a file in the data directory, so that a restart loses few.
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { writeWhole } from "../audit/write-whole.ts";
 import type { KeptChanges } from "../integrations/kubernetes/recent/keep.ts";
 
-/** A file that can't be read is an empty one: the answer then says since when changes were seen. */
+/** An unreadable file counts as empty. Answers then say since when changes were seen. */
 export function keptChanges(dataDirectory: string): KeptChanges {
   const folder = join(dataDirectory, "changes");
   const fileOf = (cluster: string): string => `${encodeURIComponent(cluster)}.json`;

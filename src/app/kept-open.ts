@@ -1,14 +1,14 @@
-// The bot over its starts: when what was accepted needs another one, it ends cleanly and starts anew by itself.
+// Restarts the bot within the process when newly accepted settings need a restart.
 import type { Log } from "../core/ports/log.ts";
 import type { Bot } from "./bot.ts";
 
-/** One start of it. */
+/** One run of the bot, from start to stop. */
 export interface OneRun extends Bot {
-  /** Resolves when it is to start anew. */
+  /** Resolves when the bot should restart. */
   readonly anew: Promise<void>;
 }
 
-/** A start that fails later, like one that fails at first, leaves a supervisor to try again: `ended` says why. */
+/** If a restart fails, `ended` resolves with the reason, so that a supervisor can try again. */
 export async function keptOpen(open: () => Promise<OneRun>, log: Log): Promise<Bot> {
   let current = await open();
   let isStopping = false;

@@ -1,4 +1,4 @@
-// What the process answers besides Slack: the command line on a socket, and the pages of the sign-in.
+// Starts the listeners besides Slack: the command line's Unix socket, and the web server for sign-in and webhooks.
 
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { exportLines } from "../audit/export.ts";
@@ -54,11 +54,14 @@ export async function listenForCommandLine(
 }
 
 export interface CommandLine {
-  /** From then on it is answered what would be pruned. */
+  /** Connects the pruner, so that the command line can ask what would be pruned. */
   tellsOf(pruning: Pick<Pruning, "wouldGo">): void;
 }
 
-/** For Socket Mode: it listens for sign-in pages and the webhook, and throws when the port is taken. null: there is neither. */
+/**
+ * Socket Mode only: serves the sign-in pages and webhooks. Returns the port, or null if none is configured. Throws if
+ * the port is in use.
+ */
 export async function serveRoutes({ config, closing }: Base, answer: Answering): Promise<number | null> {
   if (
     config.identity === null &&

@@ -1,4 +1,5 @@
-// What follows an accepted configuration at once, without a start: who is on shift, and what can be granted where.
+// Reopens the outside systems, on-call schedules and access targets when a new configuration is accepted.
+// They need no restart.
 import type { Config } from "../core/config/config.ts";
 import type { Subject } from "../core/person.ts";
 import type { AccessTargets } from "../core/ports/access-targets.ts";
@@ -16,13 +17,13 @@ export interface Following {
   readonly onCall: OnCall;
   readonly accessTargets: AccessTargets;
   readonly systems: OpenedSystems;
-  /** To be called when another configuration may have been accepted. */
+  /** Call this when a new configuration may have been accepted. */
   follow(): void;
   close(): Promise<void>;
 }
 
 export interface FollowingSettings {
-  /** As it was accepted last. */
+  /** The most recently accepted configuration. */
   readonly inForce: () => Config;
   readonly secrets: Pick<Secrets, "named">;
   readonly clock: Clock;
@@ -35,7 +36,7 @@ export interface FollowingSettings {
   readonly openBroker?: OpenBroker | undefined;
 }
 
-/** What the configuration names, opened; where others stand in for the systems in which access is given, without those. */
+/** Opens the configured systems. If `accessTargets` is given, it replaces the systems that grant access. */
 export function openConfigured(
   config: Config,
   { secrets, clock, log, accessTargets, openBroker }: Omit<FollowingSettings, "inForce" | "accountOf">,

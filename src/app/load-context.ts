@@ -1,4 +1,4 @@
-// What every configuration is checked against: the policy's meaning, and the bot's own verbs.
+// The context for validating a configuration: the policy checks and the bot's verbs.
 
 import { checkPolicy } from "../approvals/lint/check.ts";
 import { verbNames, verbs } from "../commands/index.ts";

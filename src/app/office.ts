@@ -1,23 +1,23 @@
-// An office that one replica holds at a time, such as sending what the outbox has; a lease in the store, prolonged while it lives.
+// Holds and renews a lease in the store, so that only one replica does a task such as sending the outbox.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { LeaseName, Store } from "../core/ports/store.ts";
 
 export interface Office {
-  /** Since when this process holds it without a gap, or null while another may. */
+  /** Since when this process has held the lease without a gap; null while another may hold it. */
   heldSince(): number | null;
-  /** Whether another one held it when it was last asked for. A store that does not answer says nothing. */
+  /** Whether another replica held it at the last attempt. A store error leaves this unchanged. */
   isAnothers(): boolean;
-  /** Given back, so that another need not wait. */
+  /** Releases the lease, so that another replica need not wait. */
   stop(): Promise<void>;
 }
 
 const leaseMs = 12_000;
 const renewMs = 4_000;
-/** Earlier than the lease itself ends: what is begun right before must be sent by then. */
+/** The holder stops this long before the lease ends, so that a send that has just begun can finish. */
 const marginMs = 2_000;
 
-/** Of a process that is alone with its store. */
+/** A lease that is always held, for a process that is alone with its store. */
 export function ownOffice(clock: Pick<Clock, "now">): Office {
   const since = clock.now();
   return { heldSince: () => since, isAnothers: () => false, stop: async () => undefined };
@@ -42,7 +42,7 @@ export function holdOffice(
   };
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
-      // A store that does not answer is told by whoever needs it; the lease runs out by itself.
+      // Others report a store that is down. The lease expires by itself.
       await renew().catch(() => undefined);
       await clock.wait(renewMs, stopping.signal);
     }

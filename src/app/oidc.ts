@@ -1,4 +1,4 @@
-// The providers as production opens them: OpenID Connect at the company's, and Sign in with Slack.
+// Opens the two production identity providers: the company's OpenID Connect, and Sign in with Slack.
 import { openProvider } from "../integrations/oidc/provider.ts";
 import { settingsOf } from "../integrations/oidc/settings.ts";
 import { slackSettings } from "../integrations/oidc/slack.ts";

@@ -1,4 +1,4 @@
-// Whether the bot could be started with a configuration: asked before anybody countersigns it.
+// Checks whether the bot could start with a configuration, before anybody approves it.
 
 import type { Config } from "../core/config/config.ts";
 import type { AccessTargets } from "../core/ports/access-targets.ts";
@@ -15,11 +15,11 @@ export interface OpenableIn {
   readonly secrets: Secrets;
   readonly clock: Clock;
   readonly log: Log;
-  /** Others stand in for the systems that the configuration names. */
+  /** Fakes that replace configured systems. */
   readonly standIns: { readonly targets?: AccessTargets | undefined; readonly providers: boolean };
 }
 
-/** Null, or what is missing in a sentence: a variable, a kubeconfig, a context. Calls nothing. */
+/** Returns what is missing (a variable, a kubeconfig, a context), or null. Makes no network call. */
 export async function whyUnopenable(
   config: Config,
   { secrets, clock, log, standIns }: OpenableIn,

@@ -1,4 +1,4 @@
-// What is open already while a run of the bot is put together.
+// Types for the components that are already open at each stage of start-up.
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import type { BotOptions } from "./bot.ts";
 import type { ClockWatch } from "./clock-watch.ts";

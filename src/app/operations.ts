@@ -1,4 +1,4 @@
-// How the bot itself is watched: health, readiness and metrics on their own port, and the looks at its parts.
+// Wires up the bot's own monitoring: health checks, readiness and metrics on their own port, and tracing.
 import { hostname } from "node:os";
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import type { WebResponse } from "../core/http/route.ts";
@@ -35,23 +35,25 @@ import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
 
 export interface Operations {
   readonly health: Health;
-  /** What its port answers. */
+  /** The paths on the operations port. */
   readonly paths: readonly string[];
   measuredStore(store: Store): Store;
   measuredSurface(surface: Surface): Surface;
-  /** Where time goes, for whoever collects traces; does nothing where nobody does. */
+  /** Tracing spans. They do nothing unless traces are configured. */
   readonly spans: Spans;
   tracedClusters(clusters: Clusters): Clusters;
   tracedJobs(jobs: Dispatch["jobs"]): Dispatch["jobs"];
   /** How long Slack's payload waited for its acknowledgement, in ms. */
   acknowledged(ms: number): void;
-  /** The start takes longer because Slack does not answer: why. */
+  /** Reports why start-up is waiting for Slack. */
   startWaits(why: string): void;
-  /** Everything is open: from now on it is ready, and its parts are looked at. The port; null where it was taken. */
+  /**
+   * Call when everything is open: starts the health checks and readiness. Returns the port, or null if it was in use.
+   */
   serving(parts: Served): Promise<number | null>;
-  /** To be called when something changed that people are told of: the parts are looked at anew before it resolves. */
+  /** Call after a change that affects health. Resolves after the components were checked again. */
   lookAnew(): Promise<void>;
-  /** It takes nothing more in. */
+  /** Marks the bot as not ready. */
   stopping(): void;
 }
 
@@ -67,15 +69,15 @@ export interface Served {
   readonly refusing: Refusing;
 }
 
-/** What this process saw last. */
+/** The latest commit result and Slack traffic of this process. */
 interface LastSeen {
   commitFailed: boolean;
   traffic: Traffic;
 }
 
 /**
- * To be opened before anything else, so that a start that takes long is seen as that. Nobody waits for its thread. Throws when
- * traces are configured and cannot be made.
+ * Open this first, so that a slow start is visible. It does not wait for the listener's thread. Throws if traces are
+ * configured but can't be set up.
  */
 export async function openOperations(base: Base): Promise<Operations> {
   const { clock, log, version, closing, config } = base;
@@ -116,7 +118,7 @@ export async function openOperations(base: Base): Promise<Operations> {
       watch = watchHealth({ probes, clock, log, tell: await tellOperators(base, parts) });
       const watching = watch;
       closing.add(() => watching.stop());
-      // Before the parts were looked at once, nothing is known of them.
+      // Nothing is known about the components before the first round of checks.
       void watching.look().then(() => {
         if (isStarting) notServing = null;
         isStarting = false;
@@ -138,7 +140,7 @@ type Instruments = Pick<
   "acknowledged" | "measuredStore" | "measuredSurface" | "tracedClusters" | "tracedJobs"
 >;
 
-/** What is put around the parts of the bot, so that none of them knows of it. */
+/** The wrappers that add metrics and tracing, so that the components need not know about them. */
 function instruments(
   metrics: Metrics,
   tracing: OpenTracing | null,

@@ -1,11 +1,11 @@
-// What other replicas change: links and settings that this process keeps copies of are read again once their count has moved.
+// Polls the store for changes by other replicas, and reloads this process's copies of links and settings.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Changes, Store } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 
 export interface Others {
-  /** Why nothing may be decided by copies that are too old, or null. */
+  /** The refusal while the copies are too old to decide by, or null. */
   refusal(): Refusal | null;
   stop(): Promise<void>;
 }
@@ -14,18 +14,18 @@ export interface OthersOptions {
   readonly store: Pick<Store, "changes">;
   readonly clock: Clock;
   readonly log: Log;
-  /** Reads again what is kept of it. */
+  /** Reloads the copy of each kind. */
   readonly again: Readonly<Record<keyof Changes, () => Promise<void>>>;
 }
 
-/** What one replica changes holds on every other within two seconds; a view older than ten denies. */
+/** A change on one replica reaches the others within two seconds. Copies older than ten seconds block changes. */
 const everyMs = 1_000;
 const maxAgeMs = 10_000;
 
-/** Of a process that is alone with its store: nobody else changes anything. */
+/** For a process that is alone with its store. */
 export const nobodyElse: Others = { refusal: () => null, stop: async () => undefined };
 
-/** Resolves after the first look. Throws when the store cannot be read. */
+/** Resolves after the first poll. Throws if the store can't be read. */
 export async function followOthers({ store, clock, log, again }: OthersOptions): Promise<Others> {
   const stopping = new AbortController();
   let known: Changes | null = null;

@@ -1,4 +1,4 @@
-// What rules: the policy and all else of the file that was countersigned last, whatever the file holds by now.
+// Keeps the last approved policy and settings in force, whatever the configuration file says.
 import { readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { completed, isIncomplete, isSamePolicy, meaningOfParts } from "../config/countersigned.ts";
@@ -20,19 +20,19 @@ import { fileDiffers } from "./file-differs.ts";
 import { heldBack } from "./starts-anew.ts";
 
 export interface PolicyKeeper {
-  /** The configuration as it was accepted last. */
+  /** The most recently accepted configuration. */
   config(): Config;
   /**
-   * Why nothing may be changed until the bot is started anew: what was accepted since changes who people are or what clusters
-   * are, and two of that cannot rule at once. null otherwise.
+   * The refusal while accepted settings (identity, clusters) need a restart; otherwise null.
+   * Old and new values of these can't apply at the same time.
    */
   startsAnew(): Refusal | null;
-  /** What whoever runs the machine can do when the accepted configuration does not open; null when it is the file's. */
+  /** What the admin can do if the accepted configuration does not open; null if it equals the file. */
   wayOut(): string | null;
   readonly file: PolicyFile;
   /** Reads what is stored again, after a request changed it. */
   refresh(): Promise<void>;
-  /** Looks at the file and tells, once for each policy, that another one waits to be countersigned. */
+  /** Reads the file, and announces once for each changed policy that it is waiting for approval. */
   look(): Promise<void>;
 }
 
@@ -58,9 +58,9 @@ interface Accepted {
 }
 
 /**
- * The first policy of an installation is accepted as it stands. After that the file only offers: what was accepted last rules,
- * until `policy apply` is countersigned, or somebody with the machine's own rights names the new digest in `accept-policy`.
- * Throws when the accepted policy cannot be read beside the file any more.
+ * Accepts an installation's first policy as it is. After that the file is only a proposal: the accepted policy stays in
+ * force until `policy apply` is approved, or the machine's admin writes the new digest into `accept-policy`.
+ * Throws if the accepted policy no longer works with the file.
  */
 export async function openPolicy(settings: KeeperSettings): Promise<PolicyKeeper> {
   let accepted = await settings.store.transact((tx) => acceptedAtStart(tx, settings));
@@ -131,7 +131,7 @@ async function acceptedAtStart(tx: Tx, settings: KeeperSettings): Promise<Accept
   return first;
 }
 
-/** After an upgrade from a version that countersigned less: from now on what the file says of the rest is held to. */
+/** After an upgrade from a version that put fewer sections under approval, accepts the others as the file has them. */
 async function completeAccepted(tx: Tx, settings: KeeperSettings, accepted: Accepted): Promise<Accepted> {
   if (!isIncomplete(accepted.source)) return accepted;
   const whole = { ...accepted, source: completed(accepted.source, settings.config.file) };
@@ -146,7 +146,7 @@ async function completeAccepted(tx: Tx, settings: KeeperSettings, accepted: Acce
   return completedNow;
 }
 
-/** The file's channels and ports, ruled by what was accepted. */
+/** Combines the file's channels and ports with the accepted settings. */
 function ruledBy(settings: KeeperSettings, accepted: Accepted): Config {
   const config = withPolicy(settings.config, accepted.source, settings.context);
   if (!isConfigErrors(config)) return config;
@@ -155,7 +155,7 @@ function ruledBy(settings: KeeperSettings, accepted: Accepted): Config {
   );
 }
 
-/** How the file is put in force. */
+/** Instructions for putting the file in force. */
 export function acceptText(file: Config): string {
   return `To apply the file, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, write "${acceptLine(file.policy.digest)}" into ${acceptFile(file)} and restart the bot.`;
 }
@@ -194,12 +194,12 @@ function firstErrors(errors: ConfigErrors): string {
 
 export const acceptFile = (config: Pick<Config, "dataDirectory">): string =>
   join(config.dataDirectory, "accept-policy");
-/** The whole digest: of the twelve digits that people read, whoever writes the file could make two states that share them. */
+/** Uses the whole digest: the file's author could craft two versions that share the twelve digits that people see. */
 export const acceptLine = (digest: Digest): string => `accept ${digest.replace("sha256:", "")}`;
 
 /**
- * The way out for whoever runs the machine, when nobody is left who could countersign: an event like any other, told in the
- * audit channel, and used once.
+ * Accepts the file by `accept-policy`, for when nobody can approve. It works once, and is reported in the audit
+ * channel.
  */
 async function acceptedHere(settings: KeeperSettings, before: Accepted): Promise<Accepted | null> {
   const { policy, policySource } = settings.config;

@@ -1,4 +1,4 @@
-// The ports of verbs that are made of dispatch's own parts: requests, policy, catalogue.
+// Assembles the ports that a verb receives for one person, and implements the request and policy ports.
 
 import { unreadable } from "../approvals/lifecycle/unreadable.ts";
 import { explain } from "../approvals/policy/explain.ts";
@@ -95,7 +95,9 @@ function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
   };
 }
 
-/** What it needs and why; what is decided today is said beside it only where it is something else, and while it matters. */
+/**
+ * Explains which approvals a request needs and why. The current decision is added only if it differs and still matters.
+ */
 function becauseLines(request: Request, decision: Decision | Refusal): readonly string[] {
   if (isCovered(request))
     return [`It is step “${request.under.step}” of ${request.under.request}, and was approved there.`];
@@ -117,7 +119,7 @@ function becauseLines(request: Request, decision: Decision | Refusal): readonly 
   return over ? need : [...need, `By the current policy: ${headline}`, ...tree];
 }
 
-/** What can't be read of it is what there is to say. */
+/** An unreadable request shows why it can't be read. */
 function saying(request: Request): Request {
   if (request.isUnreadable !== true) return request;
   const { message, hint } = unreadable(request);

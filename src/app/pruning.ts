@@ -1,4 +1,4 @@
-// The pruner of this process, and the job that has it work once a day; at the start it only finishes what a killed one left.
+// Sets up the daily job that prunes old data. At start-up it only finishes an interrupted pruning.
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { type Kept, type Pruned, Pruner } from "../audit/pruning/pruner.ts";
 import { noRequest } from "../core/ids.ts";
@@ -43,7 +43,7 @@ export function openPruning(base: Base, { record, checkpointer, auditChannel, se
   return {
     wouldGo: () => pruner.wouldGo(),
     job: async (_, signal) => {
-      // A clock that was wrong when the machine came up is mostly found within the hour; what went does not come back.
+      // Waits an hour after the start: a wrong clock is usually found by then, and pruning can't be undone.
       if (clock.now() - startedAt < hourMs) {
         await pruner.finish(signal);
         return { againAt: startedAt + hourMs };
@@ -63,7 +63,7 @@ export function openPruning(base: Base, { record, checkpointer, auditChannel, se
   };
 }
 
-/** Whoever halts the bot wants to look at something: nothing goes meanwhile. */
+/** Nothing is pruned during a halt, because somebody may be investigating. */
 async function haltOf(store: Pick<Store, "settings">): Promise<Refusal | null> {
   const halted = await store.settings.get("halted");
   if (halted === null) return null;

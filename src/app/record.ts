@@ -1,4 +1,4 @@
-// The store and the audit log on it: opened, checked against the second place, and signed from then on.
+// Opens the store and its audit log, verifies the log against the checkpoint store, and starts signing checkpoints.
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileAcceptance } from "../audit/acceptance.ts";
@@ -31,11 +31,11 @@ export interface KeptRecord {
   readonly store: Store;
   readonly signer: Signer;
   readonly witness: Witness;
-  /** When the newest record was written that was there before this start wrote any; 0 where there was none. */
+  /** The time of the newest audit record from before this start; 0 if there was none. */
   readonly newestAt: number;
 }
 
-/** Throws when the history lies in another store, or a key is lost that this one was written with. */
+/** Throws if the history is in another store, or if a key that this store was written with is lost. */
 export async function openRecord({ config, clock, log, bell, closing, database }: Base): Promise<KeptRecord> {
   const directory = config.dataDirectory;
   const folder = join(directory, "keys");
@@ -52,13 +52,13 @@ export async function openRecord({ config, clock, log, bell, closing, database }
   if (accepted.includes("audit.pem")) setPublicHalfAside(folder, clock.now());
   const signedBy = await store.settings.get("signing-key-id");
   const signer = openSigner({ folder, random: randomBytes, signedBy: typeof signedBy === "string" ? signedBy : null });
-  // Made with the others, before anything is recorded: a store that holds records has all its keys.
+  // Created before anything is recorded, so that a store with records always has all its keys.
   keptKey(directory, "secret-tags.key", randomBytes);
   if (accepted.length > 0) await recordNewKeys(store, directory, accepted);
   return { store, signer, witness: directoryWitness(config.audit.checkpoints), newestAt };
 }
 
-/** What a person decided on the machine is an event like any other, and counts once. */
+/** Writes the admin's acceptance of new keys to the audit log. The acceptance works once. */
 async function recordNewKeys(store: Store, directory: string, names: readonly KeyName[]): Promise<void> {
   const says = `Somebody on the bot's machine accepted new keys: ${names.join(", ")}.`;
   const event = plainEvent("setting.changed", { actor: null, details: { setting: "keys", says } });
@@ -66,7 +66,7 @@ async function recordNewKeys(store: Store, directory: string, names: readonly Ke
   useUpAcceptance(directory);
 }
 
-/** Resolves when the whole log was held against the second place's last checkpoint. */
+/** Resolves when the whole log was verified against the checkpoint store's last checkpoint. */
 export async function startCheckpoints(
   base: Base,
   { store, signer, witness }: KeptRecord,
@@ -105,7 +105,7 @@ async function tellCheckpoint(
   await store.transact((tx) => tx.outbox.put(put));
 }
 
-/** The bot's start, under the policy that was accepted last; at the very first one, under the file's. */
+/** Records the bot's start with the accepted policy's digest, or the file's at the very first start. */
 export async function recordStart({ config, version }: Base, store: Store, channel: string): Promise<void> {
   const clusters = config.clusters.map((one) => one.name);
   await store.transact(async (tx) => {

@@ -1,4 +1,4 @@
-// Whose agent it is: the bot as an OAuth 2.1 resource server of the company's provider, by the configuration in force.
+// Authenticates agents: the bot as an OAuth 2.1 resource server of the company's identity provider.
 import { type AgentOAuth, resourceOf } from "../core/config/agent-oauth.ts";
 import type { IdentityConfig } from "../core/config/config.ts";
 import { plain, type WebResponse } from "../core/http/route.ts";
@@ -28,7 +28,7 @@ export function openResourceServer(base: Means): ResourceServer {
   const inForce = (): ProtectedResource | null => {
     const { agents, identity } = base.inForce();
     if (agents === null || identity === null) return null;
-    // Keys and answers are kept for as long as the settings that they were asked under.
+    // The caches of keys and answers last as long as the settings stay the same.
     const settings = JSON.stringify([agents.oauth, identity]);
     if (opened?.settings !== settings) opened = { settings, tokens: tokensOf(base, identity, agents.oauth) };
     const issuer = agents.oauth.issuer ?? identity.provider.issuer;
@@ -45,7 +45,7 @@ export function openResourceServer(base: Means): ResourceServer {
   };
 }
 
-/** Strangers decide how often a token comes, so they must not decide how often the log is written. */
+/** Anybody can send tokens, so the warning is rate-limited. */
 const warnEveryMs = 60_000;
 
 function tokensOf({ secrets, clock, log }: Means, identity: IdentityConfig, oauth: AgentOAuth): AccessTokens {

@@ -1,4 +1,5 @@
-// Whether this is the store that the bot has its history in: one that lies elsewhere, or is still to be moved, is not begun anew.
+// Checks that the configured store (SQLite or PostgreSQL) is the one that holds the bot's history.
+// The bot never starts empty while its history is elsewhere or still to be migrated.
 import type { Config } from "../core/config/config.ts";
 import type { Log } from "../core/ports/log.ts";
 import { hasStore, storedHead } from "../store/at-rest.ts";
@@ -17,7 +18,7 @@ interface Looked extends Pick<Stores, "config"> {
   readonly database: Pick<ReachedDatabase, "where" | "head"> | null;
 }
 
-/** The head of the log that is to go on; null where it begins. Throws where the history lies in the other store. */
+/** The head of the audit log to continue; null for a new log. Throws if the history is in the other store. */
 export async function headOfRightStore(stores: Stores): Promise<AuditHead | null> {
   const { config, database, log } = stores;
   const { dataDirectory: directory } = config;
@@ -33,7 +34,7 @@ export async function headOfRightStore(stores: Stores): Promise<AuditHead | null
   return there;
 }
 
-/** Where the history lies and what to do, or null. */
+/** Says where the history is and what to do; null if this is the right store. */
 export async function whyWrongStore({ config, database }: Looked): Promise<string | null> {
   const { dataDirectory: directory } = config;
   const moved = movedTo(directory);

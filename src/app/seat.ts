@@ -1,4 +1,4 @@
-// A seat among the replicas in Socket Mode: Slack allows an app ten sockets, two for each replica, so the sixth is refused.
+// Limits Socket Mode to five replicas by leased slots, since Slack allows ten sockets and each replica uses two.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { LeaseName, Store } from "../core/ports/store.ts";
@@ -6,14 +6,14 @@ import { holdOffice, type Office } from "./office.ts";
 
 export const seats: readonly LeaseName[] = ["socket-1", "socket-2", "socket-3", "socket-4", "socket-5"];
 
-/** A replica that was killed leaves its seat when its lease runs out: whoever starts in its place waits so long, and no longer. */
+/** A killed replica's slot is free when its lease expires. Its replacement waits that long, and no longer. */
 const waitMost = 15_000;
 const againMs = 1_000;
 const leaseMs = 12_000;
 const lookMs = 1_000;
 
 export interface Seat {
-  /** Resolves with the reason when another replica has the seat: this one may be the sixth, and must end. */
+  /** Resolves with the reason when another replica has taken the slot. This one may be the sixth, and must stop. */
   readonly lost: Promise<string>;
   stop(): Promise<void>;
 }
@@ -24,7 +24,7 @@ export interface SeatOptions {
   readonly log: Log;
 }
 
-/** Throws with the reason, for whoever runs the replicas, when all seats are taken. */
+/** Throws with a message for the admin if all slots are taken. */
 export async function takeSeat(options: SeatOptions): Promise<Seat> {
   const { clock } = options;
   const until = clock.now() + waitMost;
@@ -38,7 +38,7 @@ export async function takeSeat(options: SeatOptions): Promise<Seat> {
 
 const sixth = `${seats.length} replicas already run in Socket Mode on this database, which is the limit: Slack allows ten sockets per app, and each replica uses two. Run at most five, or use HTTP mode, which has no such limit.`;
 
-/** Replicas that start together are told apart by the store: of one lease one of them is the holder. */
+/** Replicas that start together get different slots, because the store gives each lease to only one. */
 function freeSeat({ store, clock }: SeatOptions): Promise<LeaseName | null> {
   return store.transact(async (tx) => {
     for (const name of seats) if (await tx.leases.take(name, clock.now() + leaseMs)) return name;

@@ -1,4 +1,4 @@
-// Slack, reached: who the bot is there, who the people are, and which channels the configuration names.
+// Opens the Slack workspace at start-up: verifies the token, builds the directory, and resolves the channels.
 import { restrictingGroups } from "../approvals/policy/restricting.ts";
 import { groupsBelow } from "../core/policy/groups.ts";
 import { isRefusal } from "../core/refusal.ts";

@@ -1,4 +1,4 @@
-// Composition: config and secrets → adapters → dispatch → listening. The bot as one process.
+// Starts the bot as one process: opens the adapters from config and secrets, builds dispatch, and listens.
 
 import { randomBytes } from "node:crypto";
 import { isConfigErrors } from "../config/load.ts";
@@ -45,15 +45,15 @@ import { startWorkers } from "./workers.ts";
 export type { Secrets } from "./base.ts";
 
 /**
- * Throws when the store is in use or unwritable, when Slack refuses the token, when a configured channel is not there, or when
- * what was accepted cannot be opened. Once started it starts anew by itself where what was accepted since needs it.
+ * Throws if the store is in use or unwritable, Slack rejects the token, a configured channel is missing, or the
+ * accepted configuration can't be opened. Once started, the bot restarts itself when newly accepted settings need that.
  */
 export async function startBot(options: BotOptions): Promise<Bot> {
   const { reread = () => options.config } = options;
   let config = options.config;
   const open = async (): Promise<OneRun> => {
     const opened = await openRun({ ...options, config, reread });
-    // What a later start reads around the accepted parts is the file of then; one with an error is not taken.
+    // A restart reads the file again for the parts that need no approval. A file with errors is ignored.
     const anew = opened.anew.then(() => {
       const read = reread();
       config = isConfigErrors(read) ? config : read;
@@ -109,7 +109,7 @@ async function openRun(options: RunOptions): Promise<OneRun> {
   }
 }
 
-/** What was accepted may not open any more, such as a cluster that has moved: whoever runs the machine is told what to do. */
+/** Tells the admin how to recover if the accepted settings no longer open, for example after a cluster moved. */
 function withWayOut(error: unknown, wayOut: string | null): unknown {
   if (wayOut === null || !(error instanceof Error)) return error;
   return new Error(`${error.message}\n${wayOut}`, { cause: error });
@@ -195,7 +195,7 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged);
   base.closing.add(() => connection.stop());
   const port = connection.mode === "socket" ? await serveRoutes(base, answer) : connection.port;
-  // Before the listener closes, so that whoever waits for a plan is answered.
+  // Stops before the listener closes, so that agents who are waiting for a plan get an answer.
   for (const { stop } of endpoints) base.closing.add(stop);
   const operationsPort = await operations.serving({
     store: record.store,

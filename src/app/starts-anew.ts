@@ -1,4 +1,4 @@
-// Whether what was accepted since the start can rule only after another one, and which keys make it so.
+// Checks whether newly accepted settings need a restart, and names the keys that do.
 import { meaningOfParts } from "../config/countersigned.ts";
 import type { Config } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";
@@ -8,12 +8,9 @@ import { fieldDifferences } from "../kubernetes/diff.ts";
 
 const keysShown = 4;
 
-/**
- * Two issuers cannot both say who somebody is, nor two mappings what they may: until the bot has started anew nothing is changed
- * under either.
- */
+/** Refuses changes until the restart: two issuers or two impersonation mappings can't apply at the same time. */
 export function heldBack(started: Config, accepted: Config): Refusal | null {
-  // Asked before every change, and mostly of one and the same.
+  // Fast path: this runs before every change, and usually nothing has changed.
   if (started.policy.digest === accepted.policy.digest) return null;
   const keys = fieldDifferences(meant(started.policySource), meant(accepted.policySource)).map(({ path }) => path);
   if (keys.length === 0) return null;

@@ -1,4 +1,4 @@
-// The machine's time as it was at the start, carried on by what nobody can set: a jump of the wall clock makes nothing early or late.
+// A clock that starts at the wall time and then follows monotonic time, so that a clock jump changes no deadline.
 import type { Clock, MachineClock } from "../core/ports/clock.ts";
 
 export interface SteadyClock extends Clock {
@@ -6,9 +6,9 @@ export interface SteadyClock extends Clock {
   skewMs(): number;
 }
 
-/** Reading the uptime costs a file: so often is enough, as a suspended machine asks nothing. */
+/** Reading the uptime reads a file. This often is enough, since a suspended machine makes no calls. */
 const lookEveryMs = 1_000;
-/** Less than this between the two is how coarse they are. */
+/** A smaller difference between the two clocks is only their resolution. */
 const suspendedFromMs = 500;
 
 export function steadyClock(machine: MachineClock): SteadyClock {

@@ -1,4 +1,4 @@
-// How those who run the bot hear of its parts: through the outbox, and past it where the store takes nothing.
+// Notifies the admins of component outages through the outbox, or directly if the store is down.
 
 import { partName } from "../core/ports/health.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
@@ -13,7 +13,7 @@ import type { Workspace } from "./slack.ts";
 
 type Tell = (news: readonly News[]) => Promise<void>;
 
-/** Several processes see the same cluster or store go away: the first to say so within this says it for all. */
+/** Several replicas see the same outage. Only the first to report it within this time posts a message. */
 const saidOnceForMs = 120_000;
 
 /** Throws when the configured channel is not there. */

@@ -1,4 +1,4 @@
-// The version of this program, from its package.
+// Reads the program's version from package.json.
 import { readFileSync } from "node:fs";
 
 /** Beside `src/` in a checkout, one folder further up in the published package. */

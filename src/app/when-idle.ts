@@ -1,13 +1,13 @@
-// A start anew waits until what is under way has ended, so that nothing has to be looked up that was only interrupted by it.
+// Delays a restart until running changes have ended, so that it does not leave their outcome unknown.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Base } from "./base.ts";
 
 const lookMs = 100;
-/** A rollout may be watched for long: it goes on to be watched after the start. */
+/** Verifying a rollout may take long. It continues after the restart. */
 const waitMost = 20_000;
 
-/** Resolves when no request is carried out or watched, after a while all the same, and at once when it is stopped. */
+/** Resolves when no request is executing or verifying, after `maxWaitMs` at the latest, or at once when stopped. */
 async function whenIdle(store: Pick<Store, "requests">, clock: Clock, stopped: AbortSignal): Promise<void> {
   const until = clock.now() + waitMost;
   while (!stopped.aborted && clock.now() < until) {
@@ -18,9 +18,9 @@ async function whenIdle(store: Pick<Store, "requests">, clock: Clock, stopped: A
 }
 
 export interface StartAnew {
-  /** Resolves when the bot is to start anew. */
+  /** Resolves when the bot should restart. */
   readonly anew: Promise<void>;
-  /** Once asked for, it comes about, however often it is asked for again. */
+  /** Requests the restart. Further calls have no effect. */
   whenIdle(): void;
 }
 

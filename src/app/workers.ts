@@ -1,4 +1,4 @@
-// What works by itself once the bot is open: messages leave, jobs run.
+// Starts the background workers: the outbox sender and the job runner.
 import type { Jobs } from "../core/ports/jobs.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
@@ -12,7 +12,6 @@ import type { Opened } from "./opened.ts";
 import type { Operations } from "./operations.ts";
 import type { Pruning } from "./pruning.ts";
 
-/** What works by itself from now on: messages leave, jobs run. */
 export function startWorkers(
   base: Base,
   opened: Opened & {
@@ -31,7 +30,7 @@ export function startWorkers(
   const marks: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
-    // Whoever is alone with the store need not write down that it is.
+    // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),
     markSent: async (ids, sent, how) => {
       await store.outbox.markSent(ids, sent, how);

@@ -1,4 +1,4 @@
-// How a person decides that a log which no longer fits its checkpoints is to go on as it stands.
+// Lets an admin accept an audit log that does not match its checkpoints, by writing one line to a file.
 import { hash } from "node:crypto";
 import { readFile, rename } from "node:fs/promises";
 import type { Clock } from "../core/ports/clock.ts";
@@ -6,16 +6,16 @@ import { copiedLine } from "../core/text/written.ts";
 import type { Witness } from "./witness.ts";
 
 export interface Acceptance {
-  /** What to do about it, for people. */
+  /** The instructions for the admin. */
   hint(why: string): string;
   /**
-   * When the file names exactly this reason: sets the old checkpoints aside, uses the file up, and says where they are. Null
-   * when nobody accepted it.
+   * If the file names exactly this reason: sets the old checkpoints aside, consumes the file, and returns their new
+   * location. Returns null if nobody accepted it.
    */
   take(why: string): Promise<string | null>;
 }
 
-/** What the file must say: so that an acceptance of one fork never accepts another. */
+/** The line that the file must hold. It depends on the reason, so accepting one fork never accepts another. */
 export function lineFor(why: string): string {
   return `accept ${hash("sha256", why, "hex").slice(0, 12)}`;
 }

@@ -1,29 +1,29 @@
-// The log's Merkle tree in memory that hardly grows: of whole blocks the roots are kept, and their leaves are read again when asked for.
+// The audit log's Merkle tree in little memory: keeps the roots of full blocks and reloads leaves on demand.
 import { MerkleTree } from "./tree.ts";
 
 /** Records of one block: a power of two, so that a block is a subtree. */
 export const blockRecords = 4_096;
 
-/** Blocks whose leaves are in memory: 64 bytes a record. */
+/** Maximum blocks with their leaves in memory, at 64 bytes a record. */
 const mostOpen = 4;
 
-/** The leaves of that many records from the first on, as the store has them now. */
+/** Reads the leaves of `count` records from `first` on, as the store has them now. */
 export type ReadLeaves = (first: number, count: number) => Promise<readonly Buffer[]>;
 
-/** What the store holds is no longer what was checked. */
+/** Thrown when the store's content differs from what was verified. */
 export class Altered extends Error {
   override readonly name = "Altered";
 }
 
 export class BlockTree {
   readonly #read: ReadLeaves;
-  /** Its leaves are the roots of whole blocks. */
+  /** Its leaves are the roots of full blocks. */
   readonly #blocks = new MerkleTree();
-  /** By their number, the longest untouched first. */
+  /** By block number, least recently used first. */
   readonly #open = new Map<number, MerkleTree>();
   #last = new MerkleTree();
 
-  /** `blocks`: the roots of those that it begins with. */
+  /** `blocks`: the roots of the blocks that it starts with. */
   constructor(read: ReadLeaves, blocks: readonly Buffer[] = []) {
     this.#read = read;
     for (const root of blocks) this.#blocks.append(root);

@@ -1,15 +1,15 @@
-// The hash chain: each record holds the hash of the one before, and its own over everything else it says.
+// The audit log's hash chain: each record holds the previous record's hash and a hash of its own content.
 
 import { canonicalJson, type Digest, digestOfText } from "../core/json/digest.ts";
 import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
 
-/** Where a log stands: how many records it holds, and the newest one's hash ("" of an empty log). */
+/** The end of a log: its number of records, and the newest one's hash ("" for an empty log). */
 export interface ChainHead {
   readonly size: number;
   readonly hash: string;
 }
 
-/** What the first record names as the one before it. */
+/** The `previous` hash of the first record. */
 export const chainStart = `sha256:${"0".repeat(64)}` as Digest;
 
 export const emptyChain: ChainHead = { size: 0, hash: "" };
@@ -20,7 +20,7 @@ export interface SealedRecord {
   readonly line: string;
 }
 
-/** The event as the log's next record. Pure: the same three give the same record. */
+/** Turns the event into the log's next record. Pure: the same arguments give the same record. */
 export function recordOf(event: AuditEvent, previous: ChainHead, at: number): AuditRecord {
   return sealRecord(event, previous, at).record;
 }
@@ -42,7 +42,7 @@ export function lineOf(record: AuditRecord): string {
   return textOf(record);
 }
 
-/** What a record's hash must be, and the line that it must stand in. Throws on what is not JSON. */
+/** Recomputes a record's hash and its canonical line. Throws on values that are not JSON. */
 export function hashedAgain(record: AuditRecord): { readonly hash: Digest; readonly line: string } {
   const { hash: _, ...unhashed } = record;
   const text = textOf(unhashed);

@@ -1,4 +1,4 @@
-// Checkpoints: the log's size and root as a signed note (c2sp.org/tlog-checkpoint).
+// Signs and verifies checkpoints: the audit log's size and root as a signed note (c2sp.org/tlog-checkpoint).
 import { decode, openNote, type Signer, signNote, type Verifier } from "./note.ts";
 import { hashBytes } from "./tree.ts";
 

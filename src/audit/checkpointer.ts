@@ -1,4 +1,4 @@
-// Signs the log's head every minute or hundred records, and refuses when the log does not continue what was signed.
+// Signs audit log checkpoints every minute or 100 records, and refuses changes if the log contradicts them.
 
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
@@ -17,23 +17,23 @@ import type { Witness } from "./witness.ts";
 export interface CheckpointerOptions {
   readonly store: Store;
   readonly signer: Signer;
-  /** The second place, which takes every checkpoint. */
+  /** The external checkpoint store, which receives every checkpoint. */
   readonly witness: Witness;
   readonly acceptance: Acceptance;
   readonly clock: Clock;
   readonly log: Log;
-  /** Gets the signed note, at most one a minute: the audit channel. Its failure is logged and changes nothing. */
+  /** Posts the signed note to the audit channel, at most once a minute. A failure is only logged. */
   readonly tell: (note: string, size: number) => Promise<void>;
 }
 
-/** At least so often. */
+/** The longest time between two rounds. */
 const everyMs = 60_000;
 const everyRecords = 100;
-/** After a round that could not be carried out. */
+/** The wait after a failed round. */
 const retryMs = 5_000;
-/** While no checkpoint can be kept, the log may go on unvouched for so long; then changes stop. */
+/** If no checkpoint can be saved for this long, changes are refused. */
 const unkeptForMs = 300_000;
-/** After each page of the log that is read again beside the daily work: a tenth of one core, at the most. */
+/** The pause after each page of the background re-read. It limits that read to a tenth of one core. */
 const restMs = 100;
 
 export interface Signed {
@@ -41,7 +41,7 @@ export interface Signed {
   readonly size: number;
 }
 
-/** With the tree that was found under it: one that was read again since is another, and is compared again. */
+/** Holds the tree that was verified against it. A tree that was read again since must be compared again. */
 interface Anchor extends Signed {
   readonly tree: LogTree["tree"];
 }
@@ -52,9 +52,9 @@ type Standing =
   | { readonly kind: "refused"; readonly why: string; readonly hint: string };
 
 /**
- * Before each signature the last checkpoint of the second place must be a prefix of the log: a restored backup, a failed-over
- * database or a second key cannot fork the log unseen. A start reads what is newer than the kept state of the tree, and the rest
- * while the bot is at work already.
+ * Before each signature, the checkpoint store's last checkpoint must be a prefix of the log. So a restored backup, a
+ * failed-over database or a second key cannot fork the log unnoticed. At start-up it reads only what is newer than the
+ * cached tree, and the rest in the background.
  */
 export class Checkpointer {
   readonly #options: CheckpointerOptions;
@@ -69,14 +69,14 @@ export class Checkpointer {
   #loop: Promise<void> = Promise.resolve();
   #unsigned = 0;
   #keyIsRecorded = false;
-  /** It was seen that the store lacks what it held, and no round has begun since. */
+  /** The store was found to have lost records, and no round has begun since. */
   #isDoubted = false;
-  /** What was kept of the tree was looked for. */
+  /** The cached tree was looked up. */
   #isBegun = false;
-  /** A part of the log was found to be otherwise than its kept root says: all of it is read before anything else. */
+  /** Part of the log differs from its cached root, so the whole log is read before anything else. */
   #isToBeReadWhole = false;
   #rereading: Promise<void> = Promise.resolve();
-  /** That the log went back while this process ran, and how many records it held then: until a person accepts it. */
+  /** Set if the log went back while this process ran, with its size then. Cleared when a person accepts it. */
   #loss: { readonly why: string; readonly size: number } | null = null;
 
   constructor(options: CheckpointerOptions) {
@@ -84,37 +84,37 @@ export class Checkpointer {
     this.#tree = new LogTree(options.store, options.signer);
   }
 
-  /** Checks the log against the second place once, then keeps signing. Resolves after that first time. */
+  /** Checks the log against the checkpoint store once, then keeps signing. Resolves after the first check. */
   async start(): Promise<void> {
     await this.check();
     this.#loop = this.#everyMinute();
     this.#rereading = this.#reread();
   }
 
-  /** Records were committed: for the hundred that make a checkpoint due. */
+  /** Counts committed records; a hundred make a checkpoint due. */
   appended(count: number): void {
     this.#unsigned += count;
     if (this.#unsigned >= everyRecords && !this.#stop.signal.aborted) void this.check();
   }
 
-  /** The store was found to lack what it held: from now on nothing is changed until a person accepts it. */
+  /** Reports that the store lost records. Changes are refused until a person accepts the log. */
   doubt(loss: { readonly why: string; readonly size: number }): void {
     this.#loss = loss;
     this.#isDoubted = true;
     void this.check();
   }
 
-  /** The newest checkpoint's size, and when the log was last found whole and signed to its head; null before the first time. */
+  /** The newest checkpoint's size, and when the log was last found intact and fully signed; null before that. */
   vouched(): { readonly size: number; readonly at: number | null } {
     return { size: this.#signed?.size ?? 0, at: this.#vouchedAt };
   }
 
-  /** Why nothing may be changed now, or null. Reads go on all the same. */
+  /** Why changes are refused now, or null. Reads still work. */
   refusal(): Refusal | null {
     return this.logRefusal() ?? this.keepingRefusal();
   }
 
-  /** Why the log may not go on, or null. */
+  /** Refuses while the log is unverified or locked; else null. */
   logRefusal(): Refusal | null {
     const standing = this.#standing;
     if (standing.kind === "unchecked" || this.#isDoubted)
@@ -123,11 +123,11 @@ export class Checkpointer {
     return null;
   }
 
-  /** Why the log may not go on unvouched any longer, or null. */
+  /** Refuses if no checkpoint could be saved for too long; else null. */
   keepingRefusal(): Refusal | null {
     if (this.#failing === null) return null;
     const { since, why } = this.#failing;
-    // Since later than now: the clock was put back, and how long it has been is not known.
+    // If `since` is in the future, the clock was set back and the elapsed time is unknown.
     const unkeptMs = this.#options.clock.now() - since;
     if (unkeptMs >= 0 && unkeptMs < unkeptForMs) return null;
     return unavailable(
@@ -141,7 +141,7 @@ export class Checkpointer {
     return this.#failing?.why ?? null;
   }
 
-  /** One round: reads what is new, compares, signs, keeps. A round asked for during a round is that round. Never throws. */
+  /** One round: reads new records, compares, signs and saves. A call during a round joins it. Never throws. */
   check(): Promise<void> {
     this.#running ??= this.#round().finally(() => {
       this.#running = null;
@@ -151,13 +151,13 @@ export class Checkpointer {
     return this.#running;
   }
 
-  /** The newest checkpoint that this process signed or found, with the tree behind it: what proofs are made of. */
+  /** The newest checkpoint that this process signed or found, with its tree. Proofs are built from these. */
   async proving(): Promise<{ readonly tree: LogTree["tree"]; readonly signed: Signed } | null> {
     await this.check();
     return this.#signed === null ? null : { tree: this.#signed.tree, signed: this.#signed };
   }
 
-  /** Signs once more what is new, so that a clean stop leaves nothing unvouched. */
+  /** Signs one last checkpoint, so that a clean stop leaves no record uncovered. */
   async close(): Promise<void> {
     this.#stop.abort();
     await Promise.all([this.#loop, this.#rereading]);
@@ -172,11 +172,11 @@ export class Checkpointer {
     }
   }
 
-  /** What the start took from what was kept: a record that was altered since is found, and seals the log. */
+  /** Re-reads the records that start-up took from the cache. An altered record locks the log. */
   async #reread(): Promise<void> {
     const { store, signer, clock, log } = this.#options;
     const { signal } = this.#stop;
-    // The first round may have failed before it looked for what was kept.
+    // The first round may have failed before it looked up the cache.
     while (!this.#isBegun && !signal.aborted) await clock.wait(retryMs, signal);
     const { unread } = this.#tree;
     if (unread === 0) return;
@@ -184,7 +184,7 @@ export class Checkpointer {
     const again = new LogTree(patientLog(store, { clock, log, signal }), signer, { rest, signal });
     try {
       const why = await again.readAgain();
-      // Nothing is taken from what was kept any more: a round has read all of it.
+      // A round has already read the whole log, so nothing depends on the cache.
       if (signal.aborted || this.#tree.unread === 0) return;
       const isSame = why === null && (await again.tree.rootAt(unread)).equals(await this.#tree.tree.rootAt(unread));
       if (isSame) return;
@@ -202,8 +202,8 @@ export class Checkpointer {
       this.#unsigned = 0;
       if (this.#isDoubted) this.#standing = { kind: "unchecked" };
       this.#isDoubted = false;
-      // In this order: what another replica signs meanwhile is then in the log that is read last, and a key that is known has
-      // its checkpoint.
+      // The order matters: the log is read last, so it holds whatever another replica signs meanwhile. And a known key
+      // always has its checkpoint.
       const keyId = await this.#options.store.settings.get("signing-key-id");
       const outside = await this.#options.witness.latest();
       const finding = await this.#find({ keyId, note: outside });
@@ -226,7 +226,7 @@ export class Checkpointer {
     const altered = await this.#read();
     if (altered !== null) return { kind: "altered", why: altered };
     let finding = await this.#compare(outside);
-    // Nothing vouches for what was taken as it was kept: it counts only once it is read.
+    // Cached roots that no checkpoint covers count only once their records are read.
     if (this.#tree.unread > (this.#signed?.size ?? 0)) {
       const why = await this.#tree.readAgain();
       if (why !== null) return { kind: "altered", why };
@@ -235,7 +235,7 @@ export class Checkpointer {
     const lost = this.#whyLost();
     if (finding !== null) return finding;
     if (lost !== null) return { kind: "forked", why: lost, isBehind: true };
-    // After the key: a log that was signed with another one may go on, with its prunings, once a person accepts that.
+    // Checked after the key: a log signed with another key may go on, with its prunings, once a person accepts it.
     const unaccepted = this.#tree.unaccepted();
     return unaccepted === null ? null : { kind: "altered", why: unaccepted };
   }
@@ -257,13 +257,13 @@ export class Checkpointer {
     return caught.kind === "altered" ? caught.why : null;
   }
 
-  /** What no checkpoint vouched for is known to this process alone; another replica's acceptance holds for all. */
+  /** Only this process knows of lost records that no checkpoint covered. An acceptance on any replica clears it. */
   #whyLost(): string | null {
     if (this.#loss !== null && this.#tree.acceptedAt >= this.#loss.size) this.#loss = null;
     return this.#loss?.why ?? null;
   }
 
-  /** Why the log does not continue the second place's last checkpoint, or null. */
+  /** Why the log does not continue the checkpoint store's last checkpoint, or null. */
   async #compare({ keyId, note }: Pick<Compared, "keyId" | "note">): Promise<Finding | null> {
     const { signer } = this.#options;
     const { tree } = this.#tree;
@@ -317,7 +317,7 @@ export class Checkpointer {
     await store.transact((tx) => tx.audit.append(eventOf({ code: "checkpoint.refused", details: { says: why } })));
   }
 
-  /** Only what is merely not what the second place vouches for may be accepted, by a person. */
+  /** A person can accept only a forked log, never an altered one or another installation's. */
   async #goOn({ kind, why, isBehind }: Finding): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const aside = kind === "forked" ? await acceptance.take(why) : null;

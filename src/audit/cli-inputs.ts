@@ -1,4 +1,4 @@
-// The files that the words of `countersign audit` name, or what stands ready without being named.
+// Resolves the input files of `countersign audit`, with their defaults.
 import { readFile } from "node:fs/promises";
 import { checkpointsIn, linesOf, verifierFrom } from "./files.ts";
 import type { Verifier } from "./note.ts";
@@ -21,17 +21,17 @@ export const options = {
 
 export type Flags = { readonly [name in keyof typeof options]?: string };
 
-/** A flaw in the words or files: said, never thrown further. */
+/** A mistake in the arguments or files. It is printed, not rethrown. */
 export class NotUsable extends Error {}
 
-/** What stands ready without being named; null where a flag must name it. A verifier elsewhere has none of it. */
+/** The defaults from the configuration; null where a flag is required. An external verifier has none. */
 export interface AuditCliDefaults {
   /** The log of the running process, or of the data directory when none runs. */
   readonly lines: (() => Lines) | null;
   readonly checkpoints: string | null;
   /** A vkey or a file that holds one. */
   readonly key: string | null;
-  /** The file of its private half. */
+  /** The file with the private key. */
   readonly signingKey?: string;
 }
 
@@ -44,7 +44,7 @@ export class Inputs {
     this.#defaults = defaults;
   }
 
-  /** With an archive, its words are where they were. */
+  /** With `--archive`, pruned records are restored from it. */
   lines(): Lines {
     const { archive } = this.#flags;
     return archive === undefined ? this.#logLines() : restored(this.#logLines(), archive);
@@ -94,6 +94,6 @@ function noneYet(error: unknown): readonly string[] {
 
 export interface CliResult {
   readonly output: string;
-  /** 0: as it should be; 1: the log or proof is not whole; 2: the words or files were not what was needed. */
+  /** 0: success; 1: the log or proof is not intact; 2: wrong arguments or files. */
   readonly exitCode: 0 | 1 | 2;
 }

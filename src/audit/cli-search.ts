@@ -1,4 +1,4 @@
-// `countersign audit WORDS`: what people did, from a log's lines alone, and whether that log is whole.
+// `countersign audit WORDS`: searches the lines of an audit log, and verifies that the log is intact.
 
 import type { RequestId } from "../core/ids.ts";
 import { isJsonObject, listAt } from "../core/json/json.ts";
@@ -12,7 +12,7 @@ import { type Flags, type Inputs, NotUsable } from "./cli-inputs.ts";
 import { searchRecords } from "./told/search.ts";
 import { type Lines, verifyLog } from "./verify.ts";
 
-/** The log is verified in the same pass in which it is read, so the answer is about the very lines that are vouched for. */
+/** Verifies and searches in one pass, so the answer is about exactly the lines that were verified. */
 export async function searchLines(inputs: Inputs, words: string, flags: Flags): Promise<CliResult> {
   const question = { words, ...limits(flags, Date.now()) };
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
@@ -36,7 +36,7 @@ function ago(name: "since" | "until", text: string | undefined, now: number): Pa
   return { [name]: now - span };
 }
 
-/** Passes the lines on, and keeps what can be searched: the rest of what the policy was asked is most of a log. */
+/** Passes the lines on and keeps only their searchable parts. The rest of the policy questions is most of a log. */
 async function* keeping(lines: Lines, records: ReadRecords): AsyncGenerator<string> {
   for await (const line of lines) {
     const record = recordIn(line);
@@ -45,7 +45,7 @@ async function* keeping(lines: Lines, records: ReadRecords): AsyncGenerator<stri
   }
 }
 
-/** null of a pruned one, and of what is no record: verifying says so. */
+/** Returns null for a pruned or invalid record. Verification reports those. */
 function recordIn(line: string): AuditRecord | null {
   try {
     const read: unknown = JSON.parse(line);
@@ -83,7 +83,7 @@ class ReadRecords {
     return found.reverse();
   }
 
-  /** How many of them come before that number: they are in the log's order. */
+  /** How many records come before that sequence number. They are in log order. */
   #before(among: readonly AuditRecord[], seq = Number.POSITIVE_INFINITY): number {
     let [from, until] = [0, among.length];
     while (from < until) {

@@ -1,4 +1,4 @@
-// `countersign audit verify | export | prove | check-proof`: from words to output and exit code.
+// Runs the subcommands of `countersign audit` (verify, export, prove and others): arguments in, output out.
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -62,12 +62,12 @@ async function verify(inputs: Inputs): Promise<CliResult> {
 async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
   if (out === undefined) throw new NotUsable("export needs --out FILE");
   const checkpoint = `${out}.checkpoint`;
-  // Also where there is none to write: whoever reads the log would hold it against the one of an earlier export.
+  // Checked even if there is no checkpoint to write: a reader would verify the log against an earlier export's.
   const there = [out, checkpoint].find(existsSync);
   if (there !== undefined) throw new NotUsable(`${there} exists already: use another --out FILE`);
   let count = 0;
   const lines = inputs.lines();
-  // Before the lines: a checkpoint that is kept while they are read would vouch for records after them.
+  // Read before the lines: a checkpoint saved during the export could cover records that the export lacks.
   const note = newestOf(await inputs.checkpoints().catch(noneNamed));
   await writeFile(
     out,
@@ -130,7 +130,7 @@ async function checkProof(inputs: Inputs, [proof, record]: readonly string[]): P
   return { output: `Proved: the entry is number ${checked.index} of the log's first ${checked.size}.\n`, exitCode: 0 };
 }
 
-/** A file that is missing or may not be read, or a flag that does not exist: the person's to mend. */
+/** A missing or unreadable file, or an unknown flag: something that the user can fix. */
 function isFileOrFlag(error: unknown): boolean {
   const code = error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
   return code !== undefined && (/^E[A-Z]+$/.test(code) || code.startsWith("ERR_PARSE_ARGS"));

@@ -1,4 +1,4 @@
-// Whether a log continues what the second place vouches for, and what may be done about it where it does not.
+// Checks whether the audit log continues the last checkpoint in the checkpoint store, and classifies a mismatch.
 import type { Json } from "../core/json/json.ts";
 import { Altered } from "./block-tree.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
@@ -8,11 +8,11 @@ import { openNote, type Signer } from "./note.ts";
 export interface Finding {
   readonly why: string;
   /**
-   * `altered`: its records are not as they were written, and nobody can accept that. `another`: it is not the log that the checkpoints are
-   * of, so that accepting it would give the real one up. `forked`: a person may accept it as it stands.
+   * `altered`: records were changed, and nobody can accept that. `another`: the checkpoints belong to a different log,
+   * so accepting this one would give up the real one. `forked`: a person may accept the log as it is.
    */
   readonly kind: "altered" | "another" | "forked";
-  /** Somebody has seen more of it than it holds: a backup was put back, or a standby took over. */
+  /** The log once held more records: a backup was restored, or a standby took over. */
   readonly isBehind?: true;
 }
 
@@ -21,7 +21,7 @@ export interface Compared {
   readonly signer: Signer;
   /** `NAME+ID` of the key that signed the log so far; null where nothing was signed. */
   readonly keyId: Json | null;
-  /** The second place's last checkpoint. */
+  /** The checkpoint store's last checkpoint. */
   readonly note: string | null;
 }
 

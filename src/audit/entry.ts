@@ -1,4 +1,4 @@
-// One line of a log: a whole record, or what is left of one whose words were pruned.
+// Parses and checks one line of the audit log: a full record, or the stub of a pruned one.
 
 import { canonicalJson } from "../core/json/digest.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
@@ -11,7 +11,7 @@ export type Entry =
   /** `why`: "Record 7 …". */
   | { readonly kind: "bad"; readonly why: string };
 
-/** Where the next line belongs: its number, and the hash of the record before; null after a pruned one, which has none. */
+/** The expected position of the next line: its number and the previous record's hash (null after a pruned one). */
 export interface Place {
   readonly seq: number;
   readonly previous: string | null;
@@ -23,7 +23,7 @@ export function placeAfter({ seq }: Place, entry: Exclude<Entry, { kind: "bad" }
   return { seq: seq + 1, previous: entry.kind === "whole" ? entry.record.hash : null };
 }
 
-/** What a record's line becomes: the hash of the leaf that it was, and its number. */
+/** The stub that replaces a pruned record's line: its leaf hash and its number. */
 export function prunedLine(seq: number, leaf: Uint8Array): string {
   return canonicalJson({ seq, leaf: `sha256:${Buffer.from(leaf).toString("hex")}` });
 }
@@ -42,7 +42,7 @@ export function prunedLeaf(line: string): Buffer | null {
 
 const prunedForm = /^\{"leaf":"sha256:([0-9a-f]{64})","seq":(0|[1-9][0-9]{0,15})\}$/;
 
-/** Reads the line that stands at that place: its own hash, its link to the one before, its form to the byte. */
+/** Parses the line at that position. Checks its hash, its link to the previous record and its canonical form. */
 export function entryOf(line: string, place: Place): Entry {
   const pruned = prunedForm.exec(line);
   if (pruned !== null) {

@@ -1,4 +1,4 @@
-// The log as JSON Lines: one record's canonical JSON per line, the very bytes that are hashed and proved.
+// Exports the audit log as JSON Lines. Each line is a record's canonical JSON, exactly as hashed and proved.
 import type { Store } from "../core/ports/store.ts";
 
 const page = 500;

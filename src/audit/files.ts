@@ -1,4 +1,4 @@
-// The files that a verifier is handed: an exported log, a directory of checkpoints, a public key.
+// Reads the files needed to verify an audit log: the export, a directory of checkpoints and a public key.
 import { createReadStream } from "node:fs";
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ export async function* linesOf(file: string): AsyncGenerator<string> {
 
 const newline = 10;
 
-/** Ended by newlines alone: node:readline would also end them at U+2028, which a record may hold. */
+/** Splits only at newlines: node:readline also splits at U+2028, which a record may hold. */
 export async function* linesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let open: Buffer[] = [];
   for await (const chunk of chunks) {
@@ -28,7 +28,7 @@ export async function* linesIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerato
   if (open.length > 0) yield textOf(open);
 }
 
-/** A copy may have been given other line ends on its way; no record ends in a carriage return. */
+/** A copy may have gained CRLF line ends. No record ends in a carriage return. */
 function textOf(parts: readonly Uint8Array[]): string {
   return Buffer.concat(parts).toString("utf8").replace(/\r$/, "");
 }

@@ -1,19 +1,20 @@
-// What is kept of the log's tree, so that a start does not read the log from its beginning: believed only under a checkpoint outside.
+// Caches the audit log's Merkle block roots, so that start-up need not read the whole log.
+// The cache is trusted only where an external checkpoint covers it.
 import { type Json, type JsonObject, textAt } from "../core/json/json.ts";
 import { blockRecords } from "./block-tree.ts";
 import type { Verifier } from "./note.ts";
 import { hashBytes } from "./tree.ts";
 
 export interface KeptTree {
-  /** The roots of the log's first whole blocks. */
+  /** The roots of the log's first full blocks. */
   readonly blocks: readonly Buffer[];
-  /** The hash of the last record in them; null when its words were pruned. */
+  /** The hash of their last record; null if that record was pruned. */
   readonly previous: string | null;
 }
 
 export const sizeOf = ({ blocks }: Pick<KeptTree, "blocks">): number => blocks.length * blockRecords;
 
-/** Null where nothing is kept, or it is of another key or in another form: then the log is read whole. */
+/** Returns null if the cache is missing, malformed or for another key. Then the whole log is read. */
 export function keptTreeIn(kept: Json | null, { name, id }: Verifier): KeptTree | null {
   const roots = Buffer.from(textAt(kept, "blocks"), "base64");
   if (roots.length === 0 || roots.length % hashBytes !== 0) return null;

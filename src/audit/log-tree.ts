@@ -1,4 +1,4 @@
-// The Merkle tree over the store's log: reads what is new, checks the chain and the prunings on the way.
+// Builds the Merkle tree over the stored audit log, checking the hash chain and the prunings as it reads.
 
 import type { Store, StoredLine } from "../core/ports/store.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
@@ -16,14 +16,14 @@ export type Caught =
   | { readonly kind: "whole" }
   /** Its chain is broken. */
   | { readonly kind: "altered"; readonly why: string }
-  /** A whole log, and not the one that was read before: a backup, or a standby that had not got all. */
+  /** The log is intact but differs from the one read before: a restored backup, or a standby that was behind. */
   | { readonly kind: "went-back"; readonly why: string };
 
-/** How a log is read beside the daily work. */
+/** Throttles a background read of the log. */
 export interface Slowly {
-  /** Between two pages. */
+  /** The pause between two pages. */
   readonly rest: () => Promise<void>;
-  /** Once aborted nothing more is read, and what is answered says nothing. */
+  /** Once aborted, reading stops and the result is meaningless. */
   readonly signal?: AbortSignal;
 }
 
@@ -35,9 +35,9 @@ export class LogTree {
   #place: Place = firstPlace;
   #coverage: Coverage;
   #acceptedAt = -1;
-  /** So many records were not read, but taken from what was kept; 0 once the log was read from its start. */
+  /** The number of records taken from the cache without reading them; 0 once the log was read from its start. */
   #unread = 0;
-  /** Where the newest whole blocks end: what is kept of them. */
+  /** The ends of the newest full blocks, for the cache. */
   #ends: Place[] = [];
   #hasCaughtUp = false;
 
@@ -53,22 +53,22 @@ export class LogTree {
     return this.#tree;
   }
 
-  /** Of these records only the roots are known, as they were kept: whoever signs must have found them under a checkpoint. */
+  /** The number of records known only by their cached roots. A signer must first match them to a checkpoint. */
   get unread(): number {
     return this.#unread;
   }
 
-  /** Where a person last accepted the log as it stood, by the record of it; -1 where nobody did. */
+  /** The number of the record in which a person last accepted the log as it was; -1 if nobody did. */
   get acceptedAt(): number {
     return this.#acceptedAt;
   }
 
-  /** Before anything was read: goes on after what was kept. */
+  /** Starts from a cached tree. Call it before anything is read. */
   goOnAfter(kept: KeptTree): void {
     this.#begin(kept);
   }
 
-  /** What can be kept of the first `vouched` records; null when that is no more than what this was called for last. */
+  /** The tree to cache for the first `vouched` records; null if that adds nothing since the last call. */
   toKeep(vouched: number): KeptTree | null {
     const end = this.#ends.findLast(({ seq }) => seq <= vouched);
     if (end === undefined) return null;
@@ -85,14 +85,14 @@ export class LogTree {
     if (why === null) return { kind: "whole" };
     const altered = before === 0 ? why : await this.readAgain();
     if (altered !== null) return { kind: "altered", why: altered };
-    // What was kept did not fit, and this process has seen nothing of the log before.
+    // The cache did not match, and this process has not seen the log before.
     if (!wasSeen) return { kind: "whole" };
     const now = this.#tree.size;
     const left = now < before ? `it holds ${now}` : "its last entries have changed";
     return { kind: "went-back", why: `the audit log held ${before} entries, and ${left}` };
   }
 
-  /** Why words lack that only another key's pruning covers, which nobody has accepted; null when none do. */
+  /** Reports pruned records that only another, unaccepted key covers; null if there are none. */
   unaccepted(): string | null {
     return this.#coverage.uncovered()?.why ?? null;
   }
@@ -112,7 +112,7 @@ export class LogTree {
     this.#ends = [];
   }
 
-  /** Why the log is broken where it goes on, or null. Reads page by page, so that others have their turn. */
+  /** Reads the new records and returns why the log is broken, or null. Reads page by page, so that others can run. */
   async #readOn(): Promise<string | null> {
     for (;;) {
       const stored = await this.#store.audit.lines({ afterSeq: this.#tree.size - 1, limit: page });
@@ -126,7 +126,7 @@ export class LogTree {
     }
   }
 
-  /** Answers at once but for the few records that are about others. */
+  /** Synchronous, except for the few records that are about other records. */
   #take(line: string): string | null | Promise<string | null> {
     const { seq } = this.#place;
     const entry = entryOf(line, this.#place);
@@ -149,7 +149,7 @@ export class LogTree {
     }
   }
 
-  /** Prunings of what was not read are not looked into: that was done before it was kept. */
+  /** Prunings of cached records are not checked again: that was done before they were cached. */
   #newCoverage(): Coverage {
     return new Coverage(this.#verifier, (seq) => this.#tree.leafAt(seq), this.#unread);
   }
@@ -165,7 +165,7 @@ export class LogTree {
     return stored.map(({ line }) => prunedLeaf(line) ?? leafHash(line));
   };
 
-  /** A log that was rolled back under a running process is shorter than what was read of it, or ends otherwise by now. */
+  /** A log that was rolled back under a running process is shorter than what was read, or has a different end. */
   async #againstHead(): Promise<string | null> {
     const head = await this.#store.audit.head();
     const { seq: size, previous } = this.#place;

@@ -1,7 +1,7 @@
-// Signed notes with Ed25519 (c2sp.org/signed-note) and the keys that verify them.
+// Signs and verifies notes with Ed25519 (c2sp.org/signed-note), and parses their verifier keys.
 import { createPublicKey, hash, type KeyObject, sign, verify } from "node:crypto";
 
-/** Who verifies: the name and the public key of a vkey, `NAME+ID+KEY`. */
+/** The name and public key of a vkey, `NAME+ID+KEY`. */
 export interface Verifier {
   readonly name: string;
   /** Eight hex digits. */

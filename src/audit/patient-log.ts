@@ -1,11 +1,11 @@
-// The log for whoever reads all of it beside the daily work: a store that fails is asked again, until it answers or the bot stops.
+// Wraps the audit log for background reads: retries a failing store until it answers or the bot stops.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 
 const retryMs = 5_000;
 
-/** Throws what the store threw last once the signal is aborted, and nothing before. */
+/** Throws only once the signal is aborted, with the store's last error. */
 export function patientLog(
   { audit }: Pick<Store, "audit">,
   { clock, log, signal }: { readonly clock: Clock; readonly log: Log; readonly signal: AbortSignal },

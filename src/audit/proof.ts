@@ -1,4 +1,5 @@
-// Proofs that a record is in the log, for whoever has only the record, the proof and the public key (c2sp.org/tlog-proof).
+// Writes and checks proofs that a record is in the audit log (c2sp.org/tlog-proof).
+// Checking needs only the record, the proof and the public key.
 import { openCheckpoint } from "./checkpoint.ts";
 import { decode, type Verifier } from "./note.ts";
 import { hashBytes, leafHash, type MerkleTree } from "./tree.ts";

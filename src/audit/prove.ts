@@ -1,4 +1,4 @@
-// Proofs for one request: each of its records with a tlog-proof against the newest checkpoint that covers it.
+// Builds an inclusion proof for each audit record of one request, against the newest checkpoint.
 
 import type { RequestId } from "../core/ids.ts";
 import type { AuditRecord } from "../core/records/audit.ts";

@@ -1,11 +1,11 @@
-// The log on its way to another keeper: in order, in batches, each known to have arrived before the next is sent.
+// Sends the audit log to an external system in ordered batches, each confirmed before the next is sent.
 import type { AuditRecord } from "../core/records/audit.ts";
 import { prunedSeq } from "./entry.ts";
 import type { Lines } from "./verify.ts";
 
 export interface ShippedRecord {
   readonly seq: number;
-  /** null of one whose words were pruned before they were sent: only its leaf is left. */
+  /** null if it was pruned before it was sent. Only its leaf is left. */
   readonly record: AuditRecord | null;
   /** The canonical line: the bytes that are hashed and proved. */
   readonly line: string;
@@ -17,19 +17,19 @@ export interface Batch {
   readonly records: readonly ShippedRecord[];
 }
 
-/** Records that will never arrive: which ones of the batch, the keeper does not say. */
+/** Records that the receiver rejected permanently. It does not say which ones of the batch. */
 export interface RefusedRecords {
   readonly count: number;
-  /** The keeper's own words; "" for none. */
+  /** The receiver's own message; "" for none. */
   readonly why: string;
 }
 
 export interface LogSink {
-  /** For people. */
+  /** A name to show to people. */
   readonly title: string;
   /**
-   * Resolves when the batch is answered for, with what the keeper refused of it for good; null for nothing. The same batch twice does
-   * no harm. Throws with why when it was not taken, so that it is sent again.
+   * Resolves once the receiver has answered, with the records that it rejected permanently, or null. Sending a batch
+   * twice does no harm. Throws if the batch was not accepted, so that it is sent again.
    */
   send(batch: Batch): Promise<RefusedRecords | null>;
   close(): Promise<void>;
@@ -40,7 +40,7 @@ export interface Shipment {
   /** The last record that arrived before, or -1. */
   readonly after: number;
   readonly sink: LogSink;
-  /** Called after each batch that was answered for: whoever keeps the place writes it down now. */
+  /** Called after each answered batch. The caller saves its position here. */
   readonly arrived: (batch: Pick<Batch, "first" | "last">, refused: RefusedRecords | null) => void;
 }
 
@@ -48,8 +48,8 @@ const batchRecords = 500;
 const batchBytes = 1_000_000;
 
 /**
- * How many records were sent. At least once: a batch that arrived and was not written down is sent again. Throws when a record
- * does not follow the one before, so that a gap is never shipped as if it were none.
+ * Returns how many records were sent. At least once: a batch that arrived before its position was saved is sent again.
+ * Throws on a gap in the record numbers, so that a gap is never shipped unnoticed.
  */
 export async function ship({ lines, after, sink, arrived }: Shipment): Promise<number> {
   let sent = 0;

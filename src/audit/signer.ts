@@ -1,4 +1,4 @@
-// The log's signing key: made on first start, kept beside the database, its public half written out for verifiers.
+// Loads the audit log's signing key, or creates it at the first start and writes its public key for verifiers.
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ export interface SignerFiles {
   /** The data directory's `keys/`. */
   readonly folder: string;
   readonly random: RandomBytes;
-  /** `NAME+ID` of the key that signed the log so far: a lost public half is written again as it was. */
+  /** `NAME+ID` of the key that signed the log so far. A lost public key file is restored with that name. */
   readonly signedBy?: string | null;
 }
 
@@ -20,8 +20,8 @@ export interface SignerFiles {
  */
 export function openSigner({ folder, random, signedBy = null }: SignerFiles): Signer {
   const { secret, open } = filesIn(folder);
-  // The public half is written last: where it is missing the first start was cut short and nothing was signed yet; where it is there,
-  // a new key would be another one than whoever verifies knows.
+  // The public key is written last. If it is missing, the first start was interrupted and nothing is signed yet. If it
+  // exists, a new key would differ from the one that verifiers know.
   const make = existsSync(open) ? missing : newKey;
   const privateKey = createPrivateKey(keptOnce(secret, { mode: 0o600, make }));
   const listed = parseVkey(keptOnce(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }));
@@ -32,7 +32,7 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
   return { ...listed, privateKey };
 }
 
-/** Its private half is lost for good: it still verifies what that signed, so it stays beside the new pair. */
+/** For a private key that is lost for good. The public key still verifies old signatures, so it is kept, renamed. */
 export function setPublicHalfAside(folder: string, now: number): void {
   const { secret, open } = filesIn(folder);
   if (existsSync(secret) || !existsSync(open)) return;

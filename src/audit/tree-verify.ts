@@ -1,4 +1,4 @@
-// Checking the tree's proofs without the tree (RFC 9162 sections 2.1.3.2 and 2.1.4.2), and its root while streaming.
+// Verifies Merkle proofs without the tree (RFC 9162 sections 2.1.3.2 and 2.1.4.2), and computes a streaming root.
 import { emptyRoot, hashBytes, nodeHash } from "./tree.ts";
 
 export interface Inclusion {

@@ -1,4 +1,4 @@
-// The Merkle tree of RFC 9162 section 2.1: leaf and node hashes, roots, and both kinds of proof.
+// Implements the Merkle tree of RFC 9162 section 2.1: hashes, roots, and inclusion and consistency proofs.
 import { hash } from "node:crypto";
 
 export const hashBytes = 32;

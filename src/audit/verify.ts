@@ -1,4 +1,4 @@
-// Whether a log is whole: from its lines, its checkpoints and the public key, and nothing else.
+// Verifies that an audit log is intact, using only its lines, its checkpoints and the public key.
 import type { AuditRecord } from "../core/records/audit.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import { entryOf, firstPlace, placeAfter } from "./entry.ts";
@@ -21,14 +21,14 @@ export interface Verdict {
   readonly ok: boolean;
   /** Records that were read. */
   readonly records: number;
-  /** Of these the ones whose words were pruned, lawfully. */
+  /** How many of them were validly pruned. */
   readonly pruned: number;
   readonly checkpoints: number;
-  /** So many records, from the first, are vouched for by a checkpoint; what follows only by the chain. */
+  /** How many records, from the first, a checkpoint covers. Only the hash chain covers the rest. */
   readonly vouched: number;
   /**
-   * The first record that is not as it was written. When somebody cut the log or computed the chain anew no record itself looks
-   * wrong: then it is the first one that no fitting checkpoint vouches for, and `says` names the range.
+   * The first altered record. If somebody truncated the log or recomputed the chain, no single record looks wrong. Then
+   * it is the first record that no matching checkpoint covers, and `says` names the range.
    */
   readonly firstBad: number | null;
   readonly says: string;
@@ -79,7 +79,7 @@ class Walk {
     this.#coverage = new Coverage(verifier, (seq) => this.#leaves.at(seq));
   }
 
-  /** Answers at once but for the few records that are about others. */
+  /** Synchronous, except for the few records that are about other records. */
   step(line: string): Verdict | null | Promise<Verdict | null> {
     const atStart = this.#frontier.size === 0 ? this.#meetAnchors() : null;
     if (atStart !== null) return atStart;
@@ -124,7 +124,7 @@ class Walk {
     return null;
   }
 
-  /** Words may lack only where a pruning says so, and where a checkpoint vouches: the chain alone does not cross the gap. */
+  /** Content may be missing only under a logged pruning and a checkpoint: the hash chain does not span the gap. */
   #unlawful(): Verdict | null {
     const uncovered = this.#coverage.uncovered();
     if (uncovered !== null) return this.#uncovered(uncovered);

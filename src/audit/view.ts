@@ -1,4 +1,4 @@
-// The log as the verbs may ask about it.
+// Gives verbs read-only access to the audit log: search and verify.
 import type { AuditView } from "../core/ports/requests.ts";
 import type { Store } from "../core/ports/store.ts";
 import { exportLines } from "./export.ts";
@@ -15,7 +15,7 @@ export function auditView(of: {
   return {
     search: (question) => searchRecords((filter) => of.store.audit.list(filter), question),
     async verify() {
-      // Checkpoints first: one that is kept while the log is read would vouch for records read before they were there.
+      // Checkpoints first: one that is saved while the log is read could cover records that the read missed.
       const checkpoints: string[] = [];
       for await (const note of of.witness.all()) checkpoints.push(note);
       return verifyLog({ lines: exportLines(of.store), checkpoints, verifier: of.verifier });

@@ -1,16 +1,16 @@
-// The second place: a directory outside the data directory that takes every checkpoint and gives back the last one.
+// The external checkpoint store: a directory outside the data directory that keeps every audit log checkpoint.
 import { mkdir, readdir, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { writeWhole } from "./write-whole.ts";
 
 export interface Witness {
-  /** The kept checkpoint of the largest size, as a signed note; null when there is none. */
+  /** The stored checkpoint of the largest size, as a signed note; null if there is none. */
   latest(): Promise<string | null>;
   /** Durable when it resolves. The same checkpoint twice is kept once. */
   keep(note: string, size: number): Promise<void>;
-  /** Every kept checkpoint, smallest first. */
+  /** Every stored checkpoint, smallest first. */
   all(): AsyncIterable<string>;
-  /** Sets aside what is kept, after a person decided to go on without it; says where it is now. */
+  /** Sets all checkpoints aside, after a person decided to go on without them. Returns their new location. */
   abandon(at: number): Promise<string>;
 }
 
@@ -52,7 +52,7 @@ export function directoryWitness(directory: string): Witness {
   };
 }
 
-/** The system's own errors do not all name the file, and none the reason in words. */
+/** Adds the path and a readable reason, which system errors often lack. */
 async function named<T>(what: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();

@@ -1,4 +1,4 @@
-// A file that is on the disk whole, or not at all.
+// Writes a file atomically and durably: it is on the disk completely or not at all.
 import { type FileHandle, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 
@@ -9,14 +9,14 @@ export interface WholeFile {
   readonly mode: number;
 }
 
-/** Written beside and renamed, both on the disk before it returns: a file is there whole or not at all. */
+/** Writes a draft next to the file and renames it. Both are flushed to disk before it returns. */
 export async function writeWhole(folder: string, of: WholeFile): Promise<void> {
   const { draft, handle } = await openDraft(folder, of);
   try {
     await flushed(handle, of.text);
     await rename(draft, join(folder, of.name));
   } catch (error) {
-    // A full disk is tried again every few seconds: what it did not take must not stay.
+    // A write to a full disk is retried every few seconds, so failed drafts must not pile up.
     await rm(draft, { force: true }).catch(() => undefined);
     throw error;
   }
@@ -40,10 +40,10 @@ async function flushed(handle: FileHandle, text: string): Promise<void> {
   }
 }
 
-/** No draft is written for so long: whoever wrote it was killed. */
+/** A draft this old was left by a process that was killed. */
 const leftAfterMs = 600_000;
 
-/** Ages are told by the file system's own clock, which need not be this machine's. */
+/** Measures age by the file system's clock, which may differ from this machine's. */
 async function clearLeft(folder: string, written: string): Promise<void> {
   const { mtimeMs: now } = await stat(join(folder, written));
   for (const name of await readdir(folder)) {
@@ -53,7 +53,7 @@ async function clearLeft(folder: string, written: string): Promise<void> {
   }
 }
 
-/** Of this process alone: another replica may be writing the same one. */
+/** Opens a draft that only this process uses: another replica may be writing the same file. */
 async function openDraft(
   folder: string,
   { name, mode }: WholeFile,

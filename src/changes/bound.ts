@@ -1,4 +1,4 @@
-// What a call sets going without writing it, such as the source of a sync. It is approved with the call.
+// Binds an approval to fields that a call uses but does not write, such as the source of a sync.
 import { digestOf } from "../core/json/digest.ts";
 import { at, type JsonObject } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
@@ -14,7 +14,7 @@ const valueAt = ({ before }: Seen, field: string) => at(before, ...field.split("
 const valuesOf = (change: Seen, fields: readonly string[]): JsonObject =>
   Object.fromEntries(fields.map((field) => [field, valueAt(change, field) ?? null]));
 
-/** Its part of the digest; nothing for a change that is bound to nothing. */
+/** Returns the bound fields' part of the digest. It is empty for a change without bound fields. */
 export function boundContent({ bound, before }: ObjectChange): JsonObject {
   return bound === undefined ? {} : { bound: { fields: valuesOf({ before }, bound.fields), facts: bound.facts ?? {} } };
 }
@@ -35,7 +35,7 @@ export function asApproved(change: Change, approved: readonly Change[] = []): Ch
 const plainFields = /\.(?:image|path|targetRevision|chart|version|namespace|targetNamespace|project|schedule)$/;
 const inValues = /\.(?:values|valuesObject|substitute|sparkConf|hadoopConf)\b/;
 
-/** How what is set going differs between two plans, a line for each field. */
+/** Lists how the bound fields differ between two plans, one line for each field. */
 export function boundDifferences(was: ObjectChange, is: ObjectChange): readonly string[] {
   const fields = (is.bound?.fields ?? []).flatMap((field) => {
     const sideOf = (change: Seen): JsonObject => {

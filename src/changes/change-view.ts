@@ -5,60 +5,62 @@ import type { Place } from "../core/policy/policy.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
 
 export interface ChangeView {
-  /** In records, cards and steps. */
+  /** The name in audit records, cards and steps. */
   readonly name: string;
-  /** With what tells it from another of the same name. */
+  /** The name plus a uid or revision that tells it from others of the same name. */
   readonly exactName: string;
-  /** In the record of a request. */
+  /** The name in a request's audit record. */
   readonly recorded: string;
-  /** What locks and turns go by. */
+  /** The key for locking and queueing. */
   readonly lock: string;
-  /** What people type to say that they mean this one. */
+  /** The text that people type to confirm this change. */
   readonly typed: string;
   readonly card: () => Told;
-  /** All of it for the attached file; "" where the card has it all. */
+  /** The full diff for the attached file, or "" if the card shows everything. */
   readonly diff: () => string;
-  /** On a terminal. */
+  /** The text for a terminal. */
   readonly text: () => string;
   readonly json: () => JsonObject;
-  /** `FIELD: …` for each thing that becomes otherwise. */
+  /** One `FIELD: …` line for each changed field. */
   readonly lines: () => readonly string[];
-  /** How it is sent, where that can differ while its lines are the same; null otherwise. */
+  /** The call that is sent, if it can differ while the lines stay the same. Otherwise null. */
   readonly call: () => { readonly content: Json; readonly says: string } | null;
   readonly places: (where: Where) => readonly Place[];
-  /** What of it is approved: its part of the digest. */
+  /** The approved content, which goes into the plan digest. */
   readonly content: (under: Under) => Json;
   readonly holdsSecrets: boolean;
-  /** null of an object: its risks follow from what it is, which `approvals` knows. */
+  /** Empty for a Kubernetes object, whose risks `approvals` derives from the object itself. */
   readonly risks: () => readonly RiskFact[];
 }
 
-/** A line and what stands under it, together with those of other changes; or parts of its own. */
+/** Either a titled list of lines, shown together with those of other changes, or separate card parts. */
 export type Told =
   | { readonly kind: "lines"; readonly title: string; readonly lines: readonly string[] }
   | { readonly kind: "parts"; readonly parts: readonly Part[] };
 
 export interface Where {
   readonly environmentOf: (cluster: string) => string;
-  /** Which clusters an outside system is about. */
+  /** Returns the clusters that an outside system covers. */
   readonly clustersOf: (system: string) => readonly string[];
-  /** In place of the namespace of its object: where what is granted by it holds. */
+  /** Overrides the object's namespace with the namespace in which the granted access applies. */
   readonly namespace?: string | null;
 }
 
 export interface Under {
-  /** Secret values enter under the request's key. */
+  /** The request's key, with which secret values are hashed. */
   readonly key: string;
   readonly identities: Identities;
 }
 
-/** Cluster → its uid, and `system/NAME` → its address: a plan made for one never means another of the same name. */
+/**
+ * Maps a cluster to its uid and `system/NAME` to its address, so that a plan never applies to another of the same name.
+ */
 export type Identities = ReadonlyMap<string, string>;
 
-/** What of an effect is told while it is carried out. */
+/** Adds the texts that are reported while an effect runs. */
 export interface EffectView extends ChangeView {
-  /** For the record of what is about to be sent. */
+  /** Names what is about to be sent, for the audit log. */
   readonly sends: string;
-  /** Once it was read back. */
+  /** The message after the result was read back. */
   readonly reached: string;
 }

@@ -1,4 +1,4 @@
-// A change in an outside system, as people, the policy and the digest see it.
+// Describes a change in an outside system for cards, the policy and the digest.
 
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json } from "../core/json/json.ts";
@@ -14,7 +14,7 @@ import { membershipView } from "./membership.ts";
 import { statementView } from "./statement.ts";
 import { briefValue, valueText } from "./words.ts";
 
-/** Of a system's identity beside the clusters' uids. */
+/** The key of an outside system in `Identities`, next to those of the clusters. */
 export const systemKey = (system: string): string => `system/${system}`;
 
 export function effectView(change: EffectChange): EffectView {
@@ -27,7 +27,7 @@ export function effectView(change: EffectChange): EffectView {
   const lines = (told: typeof valueText) => linesOf(sides(), told);
   return {
     ...{ name, exactName: name, recorded: name, typed: on, sends: name, holdsSecrets: false },
-    // Whatever is done to one thing there goes in turn.
+    // Changes to the same thing in a system run one at a time.
     lock: `system ${system}/${on}${turn === undefined ? "" : ` ${turn}`}`,
     reached: `${name} is as it was approved`,
     card: () => ({ kind: "lines", title: `+ ${name}`, lines: lines(valueText) }),
@@ -35,9 +35,9 @@ export function effectView(change: EffectChange): EffectView {
     text: () => [name, ...lines(briefValue).map((line) => `  ${line}`)].join("\n"),
     json: () => ({ ...shown, ...sides() }),
     lines: () => lines(briefValue),
-    // Lines are cut where values are long.
+    // The lines truncate long values, so the call is compared too.
     call: () => ({ content: { input, before }, says: name }),
-    // Of each cluster that the server is about, or of one that is not known.
+    // One place for each cluster that the server covers, or one place with an unknown cluster.
     places: ({ environmentOf, clustersOf }) => {
       const place = {
         namespace: null,
@@ -63,7 +63,7 @@ export function effectView(change: EffectChange): EffectView {
   };
 }
 
-/** Every value that is sent, with what it was; then what else is known of how it was. */
+/** Lists each value that is sent with its old value, then the other known old values. */
 function linesOf({ input, before }: Pick<EffectChange, "input" | "before">, told: typeof valueText): readonly string[] {
   const was = isJsonObject(before) ? before : {};
   const sent = Object.entries(input).map(([key, value]) => {

@@ -1,4 +1,5 @@
-// What a plan's calls amount to in the basic verbs: an eviction is `delete`, a new image is `set image`, whichever verb makes it.
+// Derives the basic verbs that a plan's calls imply, so that their policy rules apply too.
+// An eviction is `delete` and a new image is `set image`, whichever verb made the plan.
 import { at, type Json } from "../core/json/json.ts";
 import { exactName } from "../core/kube/kube.ts";
 import type { Implied, Place } from "../core/policy/policy.ts";

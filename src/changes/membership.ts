@@ -1,4 +1,5 @@
-// Somebody becomes, stays or is no longer a member of something in another system. Digests and machines name it as `kind: membership`.
+// Describes a membership change in another system for cards, the policy and the digest.
+// Digests and JSON output call it `kind: membership`.
 import type { HeldMembership } from "../core/records/access.ts";
 import type { Becoming } from "../core/records/membership.ts";
 import { visible } from "../core/text/visible.ts";

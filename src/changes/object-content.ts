@@ -1,4 +1,4 @@
-// What of a changed object is approved: where it stands, the exact call, and every field with its value before and after.
+// Builds an object change's part of the plan digest: its identity, the exact call and each changed field.
 
 import { createHmac } from "node:crypto";
 import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json/json.ts";

@@ -1,4 +1,4 @@
-// The places of a changed object, one for each state of its labels.
+// Lists the policy scopes (`Place`) of a changed object, one for each state of its labels.
 import { canonicalJson } from "../core/json/digest.ts";
 import { at } from "../core/json/json.ts";
 import { type KubeObject, labelsOf, type ObjectRef } from "../core/kube/kube.ts";
@@ -28,7 +28,10 @@ export function placeOf(object: ObjectRef): Omit<Place, "labels" | "environment"
   return { cluster: object.cluster, namespace: object.namespace, kind, name: object.name };
 }
 
-/** What asks for pods: a workload, an autoscaler by its most, a job by how many run at once, Spark by its executors. What is gone asks for none. */
+/**
+ * Counts the requested pods: a workload's replicas, an autoscaler's maximum, a job's parallelism or Spark's executors.
+ * A deleted object requests none.
+ */
 function replicasOf({ object, before, after }: Seen): Pick<Place, "replicas"> {
   const count = (state: KubeObject | null) => executorsAskedBy(object.kind, state) ?? podsOf(state);
   const [first, then] = [count(before), count(after)];
@@ -43,8 +46,8 @@ function podsOf(object: KubeObject | null): number | null {
 }
 
 /**
- * Labels before and after both count, also where there are none: a change can neither shed nor gain a rule by relabelling. A part
- * of an object, such as its scale, shows no labels: then the change says which the object has.
+ * The labels before and after both count, even if empty, so relabelling can neither escape nor gain a rule. A
+ * subresource such as scale has no labels, so the change supplies those of the object.
  */
 function labelSets({ labels, before, after }: Seen): readonly Record<string, string>[] {
   if (labels !== undefined) return [{ ...labels }];

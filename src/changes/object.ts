@@ -1,4 +1,4 @@
-// A change of one Kubernetes object, as people, the policy and the digest see it.
+// Describes a change of one Kubernetes object for cards, the policy and the digest.
 import { fullName } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";

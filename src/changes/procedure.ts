@@ -1,4 +1,4 @@
-// The start of a runbook or a schedule, as people, the policy and the digest see it.
+// Describes the start of a runbook or a schedule for cards, the policy and the digest.
 
 import { shortDigest } from "../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../core/json/json.ts";
@@ -12,7 +12,7 @@ import { durationText } from "../core/verbs/params.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
 import type { ChangeView } from "./change-view.ts";
 
-/** So many steps are read on a phone; the attached file has all. */
+/** The card shows as many steps as are readable on a phone. The attached file has all of them. */
 const stepsShown = 12;
 
 export function procedureView(change: ProcedureChange): ChangeView {
@@ -62,7 +62,7 @@ function withoutSecrets(change: ProcedureChange): ProcedureChange {
   return { ...change, values: redactSide("runbook", change.values), steps };
 }
 
-/** Not what the steps would do today, nor whether a disruption budget has room just now: these change by themselves. */
+/** Leaves out what changes by itself: what the steps would do today, and whether a disruption budget blocks them. */
 function approvedOf({ steps, ...change }: ProcedureChange): JsonObject {
   const lasting = steps.map(({ today: _, asks: __, alsoAsks: ___, risks, ...step }) => ({
     ...step,
@@ -71,7 +71,10 @@ function approvedOf({ steps, ...change }: ProcedureChange): JsonObject {
   return { ...change, steps: lasting } as unknown as JsonObject;
 }
 
-/** Where it works. What it does there, and in outside systems, the policy is asked step by step. */
+/**
+ * Returns the scopes that the steps work in. The policy decides on their operations and on outside systems step by
+ * step.
+ */
 export function placesOfSteps(steps: readonly ApprovedStep[]): readonly Place[] {
   const all = steps.flatMap(({ asks }) => asks?.places ?? []).map(({ operation: _, replicas: __, ...place }) => place);
   const inClusters = all.filter(({ system }) => system === undefined);

@@ -1,4 +1,4 @@
-// A change of a Helm release, as people, the policy and the digest see it.
+// Describes a change of a Helm release for cards, the policy and the digest.
 
 import { fullName } from "../core/kube/kube.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";

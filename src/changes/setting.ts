@@ -1,4 +1,4 @@
-// A change of the bot's own settings: a halt is on or off; of anything else the lines that change are shown.
+// Describes a change of the bot's own settings: on or off for a halt, otherwise the changed lines.
 
 import { digestOf } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../core/json/json.ts";
@@ -26,14 +26,14 @@ export function settingView(change: SettingChange): ChangeView {
     lines: () => (isSwitch ? [] : [`becomes ${digestOf(after)}`]),
     call: () => null,
     places: () => [],
-    // Who halted and when is told by the record; the meaning is on or off.
+    // The digest covers only on or off. The audit log has who halted and when.
     content: () =>
       isSwitch ? { kind, setting, before: before !== null, after: after !== null } : { kind, setting, before, after },
     risks: () => haltRisks(change),
   };
 }
 
-/** The whole of it is in the attached diff. */
+/** The attached diff has the full change. */
 function partsOf(change: SettingChange): readonly Part[] {
   if (isHalt(change.setting))
     return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
@@ -47,7 +47,7 @@ function partsOf(change: SettingChange): readonly Part[] {
   return parts;
 }
 
-/** The title tells what it is about; the end is told on each reader's own clock. */
+/** The card's title names the subject. The end time appears in each reader's time zone. */
 function itemPart({ setting, item, after }: SettingChange): Part {
   const says = `Setting ${setting}/${item}: ${after === null ? "off" : "on"}`;
   const until = numberAt(after, 0, "until");
@@ -61,7 +61,7 @@ function settingDiff({ setting, before, after }: SettingChange): string {
   return exactDiff(setting, settingText(before), settingText(after));
 }
 
-/** Of a policy, the sections of the file; its digest is the plan's business. */
+/** For a policy, returns the sections of the file. The plan covers its digest. */
 function settingText(value: Json): JsonObject | null {
   if (!isJsonObject(value)) return value === null ? null : { value };
   const shown = mapAt(shownSetting(value));
@@ -73,7 +73,7 @@ function shownSetting(value: Json): Json {
   return isJsonObject(source) ? { ...mapAt(value), source: withoutRunbookSecrets(source) } : value;
 }
 
-/** What else is set is told by the verb, which knows what it means. */
+/** Only the global halt has its risks here. The verbs supply those of other settings. */
 function haltRisks(change: SettingChange): readonly RiskFact[] {
   const [before, after] = [change.before, change.after].map((value) => value !== null && value !== false);
   if (change.setting !== "halted" || before === after) return [];

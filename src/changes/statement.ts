@@ -1,4 +1,5 @@
-// A caller's action as people read it: every parameter on a line of its own, written so that no value passes for another line.
+// Formats an outside caller's action for approvers, one parameter per line.
+// Values are escaped so that none can pass for another line.
 import { digestOf } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core/json/json.ts";
 import type { Part } from "../core/messages/message.ts";
@@ -11,7 +12,7 @@ const linesShown = 30;
 /** In characters. */
 const longLinesShown = 2_000;
 
-/** What differs from other effects. Its place, lock and digest are theirs. */
+/** Overrides only what differs from other effects. The scope, lock and digest stay the same. */
 export function statementView({ input }: EffectChange): Partial<EffectView> {
   const [caller, action, digest] = [textAt(input, "caller"), textAt(input, "action"), textAt(input, "digest")];
   const parameters = mapAt(input, "parameters");
@@ -36,7 +37,7 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
   };
 }
 
-/** People approve these values, so long ones are whole too while the card has room. */
+/** People approve these values, so long ones are shown in full while the card has space. */
 function shownLines(lines: readonly string[]): readonly string[] {
   let room = longLinesShown;
   return lines.slice(0, linesShown).map((line) => {
@@ -47,7 +48,10 @@ function shownLines(lines: readonly string[]): readonly string[] {
   });
 }
 
-/** What prose may keep and a value may not: other spaces, selectors and joiners, and the mark by which our own commands are reworded. */
+/**
+ * Characters that prose may contain but a value may not: unusual spaces, variation selectors, joiners, and the backtick
+ * that triggers the rewriting of `/ops` commands.
+ */
 const misleading = /(?! )[\p{Zs}\p{Default_Ignorable_Code_Point}\u2800]|`(?=\/ops )/gu;
 
 export function parameterLines(parameters: JsonObject): readonly string[] {

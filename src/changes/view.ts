@@ -1,4 +1,4 @@
-// What is told and asked about a change, whatever its kind: cards, diffs, the command line, the policy's question and digests read this.
+// One interface to every kind of change, used by cards, diffs, the CLI, the policy and digests.
 
 import type { PlannedChange } from "../core/records/plan.ts";
 import type { ChangeView } from "./change-view.ts";

@@ -1,4 +1,4 @@
-// Values and names of changes as people read them.
+// Formats the operations and values of changes for people.
 import { isEviction } from "../core/kube/kube.ts";
 import type { Part } from "../core/messages/message.ts";
 import type { ObjectChange } from "../core/records/object-change.ts";
@@ -6,7 +6,7 @@ import { visible } from "../core/text/visible.ts";
 
 const signs = { create: "+ create", update: "~ change", delete: "- delete" } as const;
 
-/** What is done to an object, as its line begins. */
+/** Returns the prefix of an object's line, such as `+ create`. */
 export function signOf({ operation, call }: Pick<ObjectChange, "operation" | "call">): string {
   return isEviction(call) ? "- evict" : signs[operation];
 }
@@ -20,7 +20,7 @@ export function valueText(value: unknown): string {
     : text;
 }
 
-/** For a line among others, where nothing tells the rest. */
+/** Truncates a value for a line that has no attached diff to refer to. */
 export function briefValue(value: unknown): string {
   const text = wholeValue(value);
   return text.length > 120 ? `${text.slice(0, 120)}…` : text;

@@ -1,4 +1,4 @@
-// `countersign approval`: the approval service as a pipeline uses it.
+// `countersign approval`: runs the subcommands `ask` and `verify`, with which pipelines use the approval service.
 import type { CliRun } from "./commands.ts";
 import { WrongWords } from "./words.ts";
 

@@ -1,4 +1,4 @@
-// `countersign audit export --to …`: sends what is new of the log to another keeper, and remembers how far it came.
+// `countersign audit export --to`: sends new audit log entries to an external store and saves its position.
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { linesOf } from "../audit/files.ts";
 import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
@@ -14,7 +14,7 @@ const options = {
   log: { type: "string" },
 } as const;
 
-/** `lines`: the log of the running bot or of the store; asked only where --log names no file. */
+/** `lines` reads the log of the running bot or of the store. It is called only if --log names no file. */
 export async function exportTo(argv: readonly string[], lines: () => Lines, env: NodeJS.ProcessEnv): Promise<string> {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const { to, state, ca, log } = values;
@@ -41,7 +41,7 @@ interface State {
   readonly to: string;
   /** The last record that arrived. */
   readonly last: number;
-  /** The newest batches of which the destination refused something for good; absent in files of 0.1.0. */
+  /** The latest batches in which the destination permanently rejected records; absent in files of 0.1.0. */
   readonly refused?: readonly Refused[];
 }
 
@@ -69,7 +69,7 @@ function readState(file: string, to: string): State {
   return { to, last, refused };
 }
 
-/** Whole or not at all, whatever ends the process. */
+/** Writes atomically, however the process ends. */
 function writeState(file: string, state: State): void {
   writeFileSync(`${file}.new`, `${JSON.stringify(state)}\n`, { mode: 0o600 });
   renameSync(`${file}.new`, file);

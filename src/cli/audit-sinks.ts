@@ -1,4 +1,4 @@
-// Where `audit export --to` sends the log: the words of the destination, and what the environment gives for it.
+// Opens the destination of `audit export --to` (S3, syslog or OTLP) from its URL and the environment.
 
 import { hostname } from "node:os";
 import { headersIn } from "../app/tracing/open.ts";
@@ -13,7 +13,7 @@ import { WrongWords } from "./words.ts";
 
 const forms = "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
 
-/** Throws WrongWords for another form and for what the environment lacks, and the connection's own error. */
+/** Throws `UsageError` for an unsupported URL or a missing variable, and passes on connection errors. */
 export async function openSink(to: string, caFile: string | undefined, env: NodeJS.ProcessEnv): Promise<LogSink> {
   const ca = caFile === undefined ? null : readLimited(caFile).toString();
   const url = URL.canParse(to) ? new URL(to) : null;

@@ -1,4 +1,4 @@
-// `countersign audit`: through the running bot, else from the store itself, else from the files that are named.
+// `countersign audit`: reads the audit log from the running bot, else from the store, else from the named files.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { movedText, whyWrongStore } from "../app/right-store.ts";
@@ -46,7 +46,7 @@ export const audit: CliRun = async (argv, env) => {
   return exitCode;
 };
 
-/** Says what the next pruning would take, and takes nothing: the bot prunes by itself. */
+/** Prints what the next pruning would delete, and deletes nothing: the bot prunes by itself. */
 async function prunable(argv: readonly string[], config: Config | null): Promise<number> {
   const { values } = parseOptions({ args: [...argv], options: { "dry-run": { type: "boolean" } }, strict: true });
   if (values["dry-run"] !== true)
@@ -87,7 +87,7 @@ function configFor(argv: readonly string[], file: string, isNamed: boolean): Con
 async function defaultsOf(config: Config, argv: readonly string[], env: NodeJS.ProcessEnv): Promise<AuditCliDefaults> {
   const directory = config.dataDirectory;
   const bot = await botOn(directory);
-  // What happened since the last checkpoint can be proved only once the bot has signed it.
+  // Entries after the last checkpoint can be proved only once the bot has signed them.
   if (bot !== null && (argv[0] === "prove" || argv[0] === "bundle" || argv[0] === "export")) await bot.proving();
   return {
     lines: () => (bot === null ? linesAtRest(config, env) : linesIn(bot.auditLog())),
@@ -97,14 +97,14 @@ async function defaultsOf(config: Config, argv: readonly string[], env: NodeJS.P
   };
 }
 
-/** None runs on a snapshot, though the socket of the one that it was made of may stand there. */
+/** Returns null for a snapshot, although it may contain the socket of the bot that it was taken from. */
 export async function botOn(directory: string): Promise<RunningBot | null> {
   return isSnapshot(directory) ? null : findBot(directory);
 }
 
 /**
- * The log of a bot that does not run here: from the database where one is named, else from the data directory. Throws when there
- * never was a bot, and when one has the directory and does not answer.
+ * Reads the audit log without a running bot: from the database if one is named, else from the data directory. Throws if
+ * there is no store, or if a bot holds the directory and does not answer.
  */
 export function linesAtRest(
   config: Pick<Config, "dataDirectory" | "database">,
@@ -136,7 +136,10 @@ async function* linesOf(
   yield* storedLinesOn(database);
 }
 
-/** Where the history lies instead, and what to do; null where it is this one, or there is none. */
+/**
+ * If the history is in another store, says where and what to do. Returns null if this is the right store or there is
+ * none.
+ */
 export function wrongStoreOf(
   config: Pick<Config, "dataDirectory" | "database">,
   database: NamedDatabase | null,

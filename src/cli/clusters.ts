@@ -1,4 +1,4 @@
-// The clusters of the configuration, open for one command.
+// Opens the configured clusters for the duration of one CLI command.
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { openLog } from "./log.ts";
 export interface OpenedClusters {
   /** Their caches stay empty until `start`. */
   readonly clusters: OpenClusters;
-  /** Secret values are then told apart by the bot's own key, so that a digest is the bot's own too. */
+  /** True if Secret values are tagged with the bot's own key, so that a plan's digest equals the bot's. */
   readonly hasTagKey: boolean;
 }
 
@@ -35,7 +35,7 @@ export async function withClusters<T>(config: Config, work: (opened: OpenedClust
   }
 }
 
-/** The bot's key for Secret values, where its data directory is at hand; nothing is made there. */
+/** Returns the bot's key for Secret values if its data directory has one. Creates nothing there. */
 function tagKey(config: Config): Uint8Array | null {
   const name = "secret-tags.key";
   if (!existsSync(join(config.dataDirectory, "keys", name))) return null;

@@ -1,6 +1,6 @@
-// The command line's words: what each is for, and where it is; each is loaded only when it is used.
+// Lists the CLI commands with their usage and help. Each command's code is loaded only when it runs.
 
-/** Answers with the exit status: 0 done, 1 a "no" or a fault, 2 wrong words. */
+/** Returns the exit status: 0 for success, 1 for a "no" or a fault, 2 for a usage error. */
 export type CliRun = (argv: readonly string[], env: NodeJS.ProcessEnv) => Promise<number>;
 
 export interface CliCommand {
@@ -8,7 +8,7 @@ export interface CliCommand {
   readonly usage: string;
   readonly summary: string;
   readonly help: string;
-  /** Its status 0 lets a script go on as approved. */
+  /** Scripts take its exit status 0 as an approval. */
   readonly isGate?: true;
   readonly load: () => Promise<CliRun>;
 }

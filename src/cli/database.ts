@@ -1,4 +1,4 @@
-// The database that a command of the command line works on, where the environment names one.
+// Resolves the PostgreSQL database of a CLI command from the environment.
 
 import { databaseOptions } from "../app/database.ts";
 import type { Config } from "../core/config/config.ts";
@@ -14,7 +14,7 @@ export function namedDatabase(config: Pick<Config, "database">, env: NodeJS.Proc
   return options === null ? null : { ...options, local: localClock };
 }
 
-/** Throws with what to set where there is none. */
+/** Throws, naming the variable to set, if no database is named. */
 export function neededDatabase(config: Pick<Config, "database">, env: NodeJS.ProcessEnv): NamedDatabase {
   const named = namedDatabase(config, env);
   if (named !== null) return named;

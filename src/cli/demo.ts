@@ -1,4 +1,4 @@
-// `countersign demo`: everything on this machine, to try it.
+// `countersign demo`: runs the bot with a local Slack and a sample cluster on this machine.
 
 import { startDemo } from "../../demo/start.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
@@ -7,7 +7,7 @@ import { openLog } from "./log.ts";
 import { problem } from "./output.ts";
 
 const defaultPort = 4321;
-/** A clean end takes less than a second; after this something hangs, and the terminal is given back. */
+/** A clean stop takes less than a second. After this long something hangs, and the process exits. */
 const stopWithinMs = 10_000;
 
 export const demo: CliRun = async (argv, env) => {

@@ -1,4 +1,4 @@
-// `countersign diagnose`: what is wrong, on a terminal, also when Slack is down.
+// `countersign diagnose`: prints a diagnosis on the terminal, and works when Slack is down.
 
 import { seeDiagnosis } from "../commands/cluster/diagnose.ts";
 import { verbs } from "../commands/index.ts";
@@ -27,7 +27,7 @@ export const diagnose: CliRun = async (argv, env) => {
     const invoked = await invoke(clusters, parsed, { objects: [], cluster: null, namespace: null });
     if (isRefusal(invoked)) return invoked;
     const { target } = invoked.args as { readonly target: Target };
-    // The trouble of a whole namespace or cluster is found in the caches.
+    // The diagnosis of a whole namespace or cluster reads the caches.
     if (target.kind !== "object") clusters.start();
     return seeDiagnosis({ clusters, clock: systemClock, systems: opened }, target, "UTC");
   });

@@ -1,4 +1,4 @@
-// A diagnosis as lines on a terminal, and as JSON for machines; the shape is described in docs/reference/cli.md.
+// Formats a diagnosis as terminal text or as JSON, whose shape is described in docs/reference/cli.md.
 
 import type { Seen } from "../commands/cluster/diagnose.ts";
 import { risksToTell } from "../commands/diagnose/diagnose.ts";
@@ -10,7 +10,7 @@ import type { Ranked } from "../commands/diagnose/rank.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { visible } from "../core/text/visible.ts";
 
-/** Grows by members; one that goes or changes its meaning raises it. */
+/** Raise it when a member is removed or changes its meaning, but not when one is added. */
 const version = 1;
 
 export function diagnosisJson({ cluster, diagnosis }: Seen): JsonObject {

@@ -1,4 +1,4 @@
-// `countersign doctor`: looks at everything the bot stands on, changes nothing, and says how to fix what is wrong.
+// `countersign doctor`: checks everything that the bot depends on and says how to fix problems. Changes nothing.
 
 import { findBot } from "../app/server/control-client.ts";
 import { readVersion } from "../app/version.ts";
@@ -177,7 +177,7 @@ function databaseFor(
   }
 }
 
-/** Slack allows some twenty questions a minute about channels and groups. */
+/** Slack allows about twenty calls a minute about channels and groups. */
 const slackWithinMs = 60_000;
 
 async function slackOf(config: Config, auth: Examined, env: NodeJS.ProcessEnv): Promise<Slack> {
@@ -186,7 +186,7 @@ async function slackOf(config: Config, auth: Examined, env: NodeJS.ProcessEnv): 
   const apiUrl = given(env.SLACK_API_URL);
   const clients = makeClients({ botToken: env.SLACK_BOT_TOKEN ?? "", ...(apiUrl === null ? {} : { apiUrl }), log });
   const home = await whereAmI(clients.lookup);
-  // Each group and channel is looked at by itself, and many of them at once.
+  // Each group and channel is checked separately, and many of them at once.
   const api = rememberingApi(patientApi(clients.lookup, { clock: systemClock, forMs: slackWithinMs }));
   const groupMaxAgeMs = () => config.limits.slackGroupCacheTtlMs;
   const directory = (groups: Config["policy"]["groups"]) =>
@@ -206,7 +206,7 @@ function lineOf({ level, what, saw, mend }: Finding): string {
   return mend === "" ? first : `${first}      → ${mend}\n`;
 }
 
-/** Nothing of the environment's secrets is printed, whoever put it into a sentence. */
+/** Redacts the environment's secrets, whichever check put them into a message. */
 function withoutSecrets(line: string, env: NodeJS.ProcessEnv): string {
   const secrets = [env.SLACK_BOT_TOKEN, env.SLACK_APP_TOKEN, env.SLACK_SIGNING_SECRET, env.REDIS_URL];
   return secrets.reduce<string>(

@@ -1,4 +1,4 @@
-// A file named on the command line; `-` is the standard input.
+// Reads a file named on the command line; `-` is the standard input.
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { type Refusal, refuse } from "../core/refusal.ts";

@@ -1,7 +1,9 @@
-// A fault that nothing caught: nobody knows what state the process is in, so it ends and a supervisor starts it anew.
+// Logs uncaught errors and signals that the process must exit: its state is unknown, so a supervisor restarts it.
 import type { Log } from "../core/ports/log.ts";
 
-/** The process ends with this after such a fault (EX_SOFTWARE of sysexits), unlike after a stop or the end of Slack's connection. */
+/**
+ * The exit status after an uncaught error (EX_SOFTWARE of sysexits). A stop or a closed Slack connection has another.
+ */
 export const faultExitCode = 70;
 
 interface FaultSource {
@@ -9,8 +11,8 @@ interface FaultSource {
 }
 
 /**
- * Resolves at the first fault that nothing caught; each is logged with an id of its own. From here on such faults do not end
- * the process by themselves: whoever waits must.
+ * Resolves at the first uncaught error, and logs each with its own id. After this call such errors do not end the
+ * process: the caller must.
  */
 export function lastFault(source: FaultSource, log: Log, newId: () => string): Promise<"fault"> {
   return new Promise((resolve) => {

@@ -1,28 +1,28 @@
-// The log's lines on their way out: nobody waits for whoever reads them, and what could not be written is counted.
+// Buffers log lines so that a slow reader never blocks the bot, and counts the lines that are lost.
 
 export interface Lines {
   /** Never throws and never blocks. */
   write(line: string): void;
   /** How many lines could not be written since the process began. */
   lost(): number;
-  /** Whether all was written, or lost, within so many ms. */
+  /** Resolves with true if every line was written or lost within `withinMs`. */
   flush(withinMs: number): Promise<boolean>;
 }
 
-/** Writes a piece, and says how much of it went out before it failed, if it did. */
+/** Writes a chunk, and reports any error and how many bytes were written. */
 export type Put = (piece: Buffer, done: (error: Error | null, written: number) => void) => void;
 
 export interface LinesOptions {
   readonly put: Put;
-  /** Lines are taken again after some were lost: how many. */
+  /** Called with the number of lost lines when writing works again. */
   readonly recovered: (lost: number) => void;
-  /** What would wait beyond this is lost. */
+  /** Lines that would overflow this buffer size are dropped. */
   readonly maxWaitingBytes?: number;
 }
 
 /** Some ten thousand lines. */
 const mostWaitingBytes = 4 * 1024 * 1024;
-/** A pipe of Linux takes so much at once. */
+/** The capacity of a Linux pipe. */
 const pieceBytes = 64 * 1024;
 const newline = "\n".charCodeAt(0);
 
@@ -56,7 +56,7 @@ export function boundedLines({ put, recovered, maxWaitingBytes = mostWaitingByte
     }
     waitingBytes -= lines.length;
     isWriting = true;
-    // What a full disk cut off must not swallow the line that comes after it.
+    // A line that a full disk cut off must not merge with the next line.
     const before = isTorn ? 1 : 0;
     put(isTorn ? Buffer.concat([Buffer.of(newline), lines]) : lines, (error, bytes) => {
       isWriting = false;
@@ -89,7 +89,7 @@ export function boundedLines({ put, recovered, maxWaitingBytes = mostWaitingByte
   };
 }
 
-/** Whole lines, as many as make a piece; one at least. */
+/** Removes and returns as many whole lines as fit into a chunk, and at least one. */
 function taken(waiting: Buffer[]): readonly Buffer[] {
   let bytes = 0;
   const over = waiting.findIndex((line) => {

@@ -1,11 +1,11 @@
-// A fault that comes again and again is one line at first, and then one a minute that says how often it came.
+// Collapses repeated warnings and errors in the log: one line at first, then one line a minute with the count.
 import type { Log, LogFields } from "../core/ports/log.ts";
 
 /** Runs the work after so many ms, unless the process has ended by then. */
 export type Later = (ms: number, work: () => void) => void;
 
 const everyMs = 60_000;
-/** Faults that are all different are no repeats: beyond so many at once each is written. */
+/** The most distinct faults that are tracked at once. Further ones are always written. */
 const mostKnown = 1_000;
 
 interface Known {
@@ -45,19 +45,19 @@ export function withoutRepeats(log: Log, later: Later): Log {
 }
 
 interface Fault {
-  /** What makes two faults the same one; null for what is never left out. */
+  /** Faults with equal keys are repeats; null for a fault that is always written. */
   readonly key: string | null;
   readonly level: "warn" | "error";
   readonly message: string;
   readonly fields: LogFields;
 }
 
-/** What a fault is about; ids and paths below these are of its single occurrences. */
+/** The fields that say what a fault is about. Finer ids and paths belong to single occurrences. */
 const places = ["cluster", "part", "name", "queue", "schedule", "group", "channel", "setting"] as const;
 
 function faultOf(level: Fault["level"], message: string, fields: LogFields): Fault {
   const error = fields.error instanceof Error ? fields.error : null;
-  // Whatever fails because the store does is one fault, wherever it is noticed.
+  // All failures that an unavailable store causes are one fault, wherever they are noticed.
   if (error?.name === "StoreUnavailable")
     return {
       key: withoutNumbers(causeOf(error)),
@@ -66,7 +66,7 @@ function faultOf(level: Fault["level"], message: string, fields: LogFields): Fau
       fields: { why: error.message, noticed: message },
     };
   const cause = error === null ? String(fields.why ?? fields.says ?? fields.error ?? "") : causeOf(error);
-  // People were told the id of a fault, and it is looked up here.
+  // A fault with an id is always written: people were given the id, and it is looked up in the log.
   const isOne = cause === "" || fields.fault !== undefined;
   const at = places.map((place) => fields[place] ?? "");
   return { key: isOne ? null : JSON.stringify([message, withoutNumbers(cause), at]), level, message, fields };
@@ -76,5 +76,5 @@ function causeOf(error: Error): string {
   return error.cause instanceof Error ? causeOf(error.cause) : error.message;
 }
 
-/** How long something took, and of which process or port it was, makes no other fault. */
+/** Durations, process ids and ports do not make a different fault. */
 const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, "#");

@@ -1,4 +1,4 @@
-// The operator's log on pino: one JSON line per event, without secrets, errors reduced to what is safe to keep.
+// Opens the operator's log on pino: one JSON line per event, with secrets redacted and errors cut to safe fields.
 import pino from "pino";
 import type { Log, LogFields } from "../core/ports/log.ts";
 import { redact } from "../core/secrets/secrets.ts";
@@ -31,7 +31,7 @@ function toStandardError(line: string): void {
   standard.write(line);
 }
 
-/** Whether all was written within so many ms: a log that hangs holds up no end. */
+/** Resolves with true if all lines were written within `withinMs`, so that a blocked log cannot delay the exit. */
 export const logWritten = async (withinMs: number): Promise<boolean> => (await standard?.flush(withinMs)) ?? true;
 
 const soon: Later = (ms, work) => void setTimeout(work, ms).unref();
@@ -56,7 +56,7 @@ function safe(value: unknown): unknown {
 function errorFields(error: Error): object {
   const cause =
     error.cause === undefined ? {} : { cause: safe(error.cause instanceof Error ? error.cause : String(error.cause)) };
-  // Where in the program the system said no tells nothing of why.
+  // The stack of a system error does not explain its cause.
   const stack = "errno" in error ? {} : { stack: clean(error.stack ?? "") };
   return { name: error.name, message: clean(error.message), ...stack, ...cause };
 }

@@ -1,4 +1,4 @@
-// `countersign login`: a token from the company's provider for `countersign mcp`. It needs no configuration of the bot.
+// `countersign login`: gets a token for `countersign mcp` from the identity provider. Needs no bot configuration.
 
 import { type AgentScope, agentScopes, resourceOf } from "../core/config/agent-oauth.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
@@ -80,7 +80,7 @@ async function byDevice(client: NativeClient, scope: string): Promise<Tokens> {
   return finish();
 }
 
-/** Some providers give all that the person ever agreed to, which would make a read-only agent one that proposes. */
+/** Some providers grant every scope that the person ever consented to, which would let a read-only agent propose. */
 export function mayOf(
   { scopes: given }: Pick<Tokens, "scopes">,
   offer: Pick<SignInOffer, "scopes" | "scopePrefix">,
@@ -97,7 +97,7 @@ export function mayOf(
   );
 }
 
-/** A token that the bot will never take is told of now, while the person is looking. */
+/** Tries the token at once, so that the person learns right away if the bot refuses it. */
 async function tryOut(origin: string, token: string): Promise<void> {
   const credential = { origin, token, anew: "The token was not kept. Send this message to the bot's admin." };
   const message = { jsonrpc: "2.0", id: 1, method: "ping" };

@@ -22,7 +22,7 @@ export const logout: CliRun = toldPlainly(async (argv, env) => {
   return 0;
 });
 
-/** The file goes whatever the provider says: who signs out wants no token left on this machine. */
+/** Deletes the file whatever the provider answers: a person who signs out wants no token left on this machine. */
 async function ended(folder: string, origin: string): Promise<string> {
   try {
     const login = await readLogin(folder, origin);

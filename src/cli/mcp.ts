@@ -1,4 +1,4 @@
-// `countersign mcp`: MCP on the standard input and output, for clients that start a program.
+// `countersign mcp`: serves MCP on the standard input and output, for clients that start a program.
 import { parseArgs } from "node:util";
 import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { credentialsOf } from "./agent/credentials.ts";

@@ -1,4 +1,4 @@
-// `countersign migrate-to-postgres`: copies the store of a data directory into an empty PostgreSQL database, and proves that it is the same.
+// `countersign migrate-to-postgres`: copies the SQLite store into an empty PostgreSQL database and verifies it.
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
 import { sealRecord } from "../audit/chain.ts";
@@ -37,7 +37,7 @@ export const move: CliRun = async (argv, env) => {
   return values["dry-run"] === true ? showOnly(config, database) : moveAll(config, database);
 };
 
-/** Throws with a sentence when there is nothing to move, or somebody has it open. */
+/** Throws if there is no store to migrate, or if a process has it open. */
 function mustRest(directory: string): void {
   const before = movedFile(directory);
   if (!hasStore(directory))
@@ -69,7 +69,7 @@ function showOnly({ dataDirectory }: Config, { settings }: NamedDatabase): numbe
   return 0;
 }
 
-/** The directory is held as a bot would hold it, so that none can start on it meanwhile. */
+/** Locks the directory as a bot would, so that no bot can start on it meanwhile. */
 async function moveAll(config: Config, database: NamedDatabase): Promise<number> {
   const directory = config.dataDirectory;
   const held = await openStore({
@@ -96,7 +96,8 @@ async function moveAll(config: Config, database: NamedDatabase): Promise<number>
     await held.close();
   }
   if (moved.kind === "refused") return no(moved.why);
-  // Last, since nothing else says that the copy is whole: from now on no bot begins a second history here.
+  // Comes last, because only this mark says that the copy is complete. It stops a bot from starting a second history
+  // here.
   const aside = markMoved(directory, database.settings.address.where) ?? "";
   process.stdout.write(doneText(moved, join(directory, aside), database));
   return 0;

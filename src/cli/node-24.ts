@@ -1,4 +1,4 @@
-// On an older Node the program hands over to the Node 24 that npm installed beside it, or says how to get one.
+// On an older Node, reruns the command with the Node 24 that npm installed, or says how to get one.
 import { type ChildProcess, spawn } from "node:child_process";
 import { createRequire } from "node:module";
 
@@ -17,7 +17,7 @@ export function isTooOld(version: string): boolean {
   return Number.parseInt(version, 10) < needed;
 }
 
-/** Runs this same command line by the Node that came along, and answers with its exit status. */
+/** Runs the same command line with the packaged Node, and returns its exit status. */
 export async function runByPackagedNode(argv: readonly string[]): Promise<number> {
   const node = packagedNode();
   if (node === null) return refused("npm did not install it");
@@ -25,7 +25,8 @@ export async function runByPackagedNode(argv: readonly string[]): Promise<number
     stdio: ["inherit", "inherit", "inherit", "ipc"],
     env: { ...process.env, [startedByOlder]: process.versions.node },
   });
-  // As messages: a signal that came to the whole group as well would otherwise hit the child's last moments, when it listens no more.
+  // Signals are forwarded as messages. A real one that also went to the whole group could hit the child after it
+  // stopped listening.
   for (const signal of passedOn) process.on(signal, () => void (child.connected && child.send(signal)));
   return ended(child, node);
 }
@@ -33,7 +34,7 @@ export async function runByPackagedNode(argv: readonly string[]): Promise<number
 const startedByOlder = "COUNTERSIGN_STARTED_BY_NODE";
 const passedOn = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** In the process that was handed over to: the older one's signals count as its own, and so does its end. */
+/** Runs in the child: treats the parent's forwarded signals as its own, and the parent's exit as SIGTERM. */
 export function heedOlderNode(): void {
   if (process.channel === undefined || process.env[startedByOlder] === undefined) return;
   delete process.env[startedByOlder];
@@ -53,7 +54,7 @@ function ended(child: ChildProcess, node: string): Promise<number> {
     child.once("error", (error) => resolve(refused(`${node} does not run on this machine: ${error.message}`)));
     child.once("exit", (status, signal) => {
       if (signal === null) return resolve(status ?? 1);
-      // Whoever started this process reads from its end which signal it was.
+      // Exits by the same signal, so that the caller sees which one it was.
       process.removeAllListeners(signal);
       process.kill(process.pid, signal);
     });

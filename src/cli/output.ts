@@ -1,4 +1,4 @@
-// What the command line prints.
+// Formats and prints the errors and refusals of the CLI, with secrets redacted.
 import type { Refusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 
@@ -11,7 +11,7 @@ export function refusalText(refusal: Refusal): string {
   return redact(`${refusal.message}\n${refusal.hint}\n${choices === "" ? "" : `${choices}\n`}`);
 }
 
-/** Prints it as a terminal or a machine reads it, and gives the exit status back. */
+/** Prints the refusal as text or JSON, and returns the exit status. */
 export function refused(refusal: Refusal, isJson: boolean, code: 1 | 2): number {
   const { code: name, message, hint } = refusal;
   if (isJson)

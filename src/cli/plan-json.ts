@@ -1,4 +1,4 @@
-// A plan as JSON for machines; the shape is described in docs/reference/cli.md.
+// Formats a plan as JSON; the shape is described in docs/reference/cli.md.
 import { explain } from "../approvals/policy/explain.ts";
 import { needWords } from "../approvals/quorum/needed.ts";
 import { changeView } from "../changes/view.ts";

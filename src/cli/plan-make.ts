@@ -1,4 +1,4 @@
-// The bot's own plan and decision, made without a bot: nothing is asked of anybody and nothing changed.
+// Computes the plan and policy decision that the bot would, without a running bot. Requests and changes nothing.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { changeView } from "../changes/view.ts";
@@ -27,24 +27,26 @@ import { WrongWords } from "./words.ts";
 
 export interface PlanAsked {
   readonly parsed: Parsed;
-  /** The text behind -f. */
+  /** The content of the -f file. */
   readonly manifest: string | null;
-  /** The Slack user as whom it is asked; null is somebody of no name. */
+  /** The requester's Slack user id; null for an anonymous requester. */
   readonly userId: string | null;
-  /** In place of those groups of the configuration that list the user. */
+  /** Replaces the configured groups that list the user. */
   readonly groups: readonly string[] | null;
-  /** The client id of an agent that asks for them. */
+  /** The client id of an agent that acts for the requester. */
   readonly agent?: string;
 }
 
 export interface MadePlan {
   readonly plan: Plan;
   readonly decision: Decision;
-  /** What the bot knows and a command line does not. */
+  /** Notes about what only the running bot knows. */
   readonly caveats: readonly string[];
 }
 
-/** Throws `WrongWords` for groups that the configuration does not have, and when a kubeconfig cannot be used. */
+/**
+ * Throws `UsageError` for groups that the configuration does not have. Also throws when a kubeconfig cannot be used.
+ */
 export async function makePlan(config: Config, asked: PlanAsked): Promise<MadePlan | Refusal> {
   const person = askerOf(config, asked);
   const parsed = withManifest(asked);
@@ -94,7 +96,7 @@ const nobody = {
     refuse("identity-unknown", "Only the running bot can look up people.", "Type the command in Slack instead."),
 };
 
-/** The ports that stand ready here; a verb that needs another is about the running bot itself. */
+/** The ports that the CLI provides. A verb that needs another one needs the running bot. */
 const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests", "pastChanges"]);
 
 const isPlannedHere = ({ kind, needs }: AnyAction): boolean =>

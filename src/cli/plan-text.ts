@@ -1,4 +1,4 @@
-// A plan as lines on a terminal.
+// Formats a plan as terminal text.
 
 import { explain } from "../approvals/policy/explain.ts";
 import { changeView } from "../changes/view.ts";

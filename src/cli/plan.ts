@@ -1,4 +1,4 @@
-// `countersign plan`: what the same words in Slack would ask for, on a terminal or in CI.
+// `countersign plan`: prints the plan that the same command would make in Slack, on a terminal or in CI.
 
 import { verbs } from "../commands/index.ts";
 import { isRefusal } from "../core/refusal.ts";

@@ -1,4 +1,4 @@
-// What `policy why` and `policy test` suppose, as the bot itself would ask the policy about it.
+// Builds the policy question for a simulated case of `policy why` or `policy test`, as the bot would build it.
 import { supposedProblems } from "../approvals/lint/supposed.ts";
 import { supposedIncidents } from "../approvals/simulate/supposed-incident.ts";
 import { supposedAsker } from "../approvals/simulate/supposed-person.ts";
@@ -18,7 +18,7 @@ export function questionFor(config: Config, given: Supposition): Question {
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
   const { who, agent, beneficiary: described, incident, ...asked } = given;
   const named = namedIn(given);
-  // Whoever is described without a name is not who asks.
+  // A beneficiary without a user id is somebody other than the requester.
   const beneficiary = described === undefined ? named : { userId: "somebody-else", ...named, ...described };
   const question = suppose(
     { verbs: ruledVerbs, access: config.access, environmentOf },
@@ -32,14 +32,14 @@ export function questionFor(config: Config, given: Supposition): Question {
   return { ...question, incidents: supposedIncidents(incident, around) };
 }
 
-/** Whom a grant or a delegation names; null where it is the asker, or nobody. */
+/** Returns the person whom a grant or a delegation names; null if it is the requester or nobody. */
 function namedIn({ verb, args }: Supposition): { readonly userId: string } | null {
   const name = { grant: args.person, delegate: args.to }[verb];
   const userId = /^@?([UW][A-Z0-9]{2,})$/.exec(name ?? "")?.[1];
   return userId === undefined ? null : { userId };
 }
 
-/** What cases and flags are read and checked by. */
+/** Returns the context for parsing and checking cases and flags. */
 export function casesContext(config: Config): CasesContext {
   const facts = policyFacts(config, verbNames);
   return {

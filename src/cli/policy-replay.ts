@@ -1,4 +1,4 @@
-// `countersign policy replay`: the requests of the record, decided by the file's policy instead.
+// `countersign policy replay`: decides the audit log's requests again under a file's policy and prints differences.
 
 import { findBot } from "../app/server/control-client.ts";
 import { type Replay, type Replayed, Replaying } from "../approvals/simulate/replay.ts";
@@ -16,7 +16,7 @@ import { WrongWords } from "./words.ts";
 
 const options = { config: { type: "string" }, log: { type: "string" }, since: { type: "string" } } as const;
 
-/** Exit status 0 whether anything differs or not: it tells, and people judge. */
+/** Exits with 0 whether or not anything differs: it only reports, and people judge. */
 export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const file = configFile(positionals[0] ?? values.config, env);
@@ -27,7 +27,7 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
   for await (const line of await linesFrom(values.log, config, env)) {
     const record = prunedSeq(line) === null ? (JSON.parse(line) as AuditRecord) : null;
     if (record === null) pruned += 1;
-    // What was pruned before a record that is older than that is older too.
+    // Pruned entries before a record that is too old are too old as well.
     else if (record.at < since) pruned = 0;
     else replaying.take(record);
   }
@@ -52,7 +52,7 @@ async function linesFrom(
 }
 
 interface Outcome extends Replay {
-  /** Records whose words are gone, and which may have been asked within that time. */
+  /** The number of pruned entries that may be requests of that period. */
   readonly pruned: number;
 }
 

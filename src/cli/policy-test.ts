@@ -1,4 +1,4 @@
-// `countersign policy test`: files of cases, each held to the policy that it names.
+// `countersign policy test`: runs files of test cases against the policy that each file names.
 
 import { dirname, resolve } from "node:path";
 import { explain } from "../approvals/policy/explain.ts";
@@ -57,7 +57,7 @@ function casesIn(file: string, configFor: (named: string | null) => Config): Cas
   return "kind" in cases ? cases : { config, cases };
 }
 
-/** --config comes before what the file names, so that another policy can be held to the same cases. */
+/** --config overrides the policy that the file names, so that the same cases can test another policy. */
 function configOf(
   file: string,
   named: string | null,

@@ -1,4 +1,4 @@
-// `countersign policy why`: one question to the policy, given by flags, and the tree of its reasons.
+// `countersign policy why`: asks the policy one question, given by flags, and prints the tree of its reasons.
 
 import { explain } from "../approvals/policy/explain.ts";
 import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
@@ -65,7 +65,7 @@ export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv)
 
 type Given = ReturnType<typeof parseOptions<{ options: typeof options; allowPositionals: true }>>["values"];
 
-/** Read and checked as a case is. */
+/** Parses and checks the flags like a test case. */
 function supposed(config: Config, text: string, given: Given): Supposition {
   const context = casesContext(config);
   const read = readGiven(rawGiven(text, given, context.verbs), [], context);

@@ -1,4 +1,4 @@
-// `countersign policy …`: its words, and `check`, the configuration with all its errors at once.
+// `countersign policy`: runs its subcommands, and implements `check`, which prints all configuration errors.
 
 import { checkPolicy } from "../approvals/lint/check.ts";
 import { isConfigErrors } from "../config/load.ts";
@@ -29,7 +29,9 @@ export const policy: CliRun = async (argv, env) => {
   return 2;
 };
 
-/** What was right once and is over is told here, where somebody can mend it; it never keeps the bot from starting. */
+/**
+ * Also reports settings whose time has passed, so that somebody can fix them. They never keep the bot from starting.
+ */
 async function checkFile(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { positionals, values } = parseOptions({
     args: [...argv],

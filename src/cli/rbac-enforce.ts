@@ -1,4 +1,4 @@
-// `countersign rbac --enforce`: its words, read into what the admission rules are made of.
+// Parses the flags of `countersign rbac --enforce` into the input for the admission rules.
 
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { readLimited } from "../core/files/read-limited.ts";

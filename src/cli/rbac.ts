@@ -147,7 +147,7 @@ function unlinkedOf({ unlinked }: ImpersonationConfig, what: "user" | "groups"):
   return what === "user" ? [unlinked.user] : unlinked.groups;
 }
 
-/** Never unbounded: who may act in any group may act in system:masters. */
+/** The list is never unbounded: a bot that may impersonate any group may impersonate system:masters. */
 function groupsOf({ name }: ClusterConfig, mapping: ImpersonationConfig, values: Values): readonly string[] {
   const { groups } = mapping;
   const only = groups?.only ?? null;

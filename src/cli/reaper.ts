@@ -1,4 +1,4 @@
-// `countersign reaper`: ends access that was granted for a time, whether the bot runs or not.
+// `countersign reaper`: revokes expired access grants, whether the bot runs or not.
 import { existsSync } from "node:fs";
 import { serveWeb } from "../app/server/serve.ts";
 import { readVersion } from "../app/version.ts";
@@ -28,7 +28,7 @@ const options = {
   once: { type: "boolean", default: false },
 } as const;
 
-/** A reaper whose last whole pass is older is taken for dead by its supervisor. */
+/** The health check fails when the last complete pass is older than this. */
 const staleMs = 45_000;
 
 export const reaper: CliRun = async (argv, env) => {

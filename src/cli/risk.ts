@@ -1,4 +1,4 @@
-// `countersign risk`: what is dangerous about manifests, without asking any cluster.
+// `countersign risk`: prints the risks of manifests, without contacting a cluster.
 
 import { riskFactsOf } from "../approvals/risks/risks.ts";
 import { asClusterName } from "../core/ids.ts";

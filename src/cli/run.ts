@@ -1,4 +1,4 @@
-// One run of the command line: the word is found, its file loaded, and whatever goes wrong told with an exit status.
+// Runs one CLI command: finds it, loads its module, and turns any error into a message and an exit status.
 
 import { readVersion } from "../app/version.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
@@ -22,7 +22,7 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     process.stderr.write(problem(`There is no command “${word}”.`, "To list all commands: countersign help"));
     return 2;
   }
-  // Among further words it may be a value, as in `--title "$TITLE"`.
+  // Among more arguments, `--help` may be a value, as in `--title "$TITLE"`.
   const mayAskForHelp = command.isGate !== true || rest.length <= 2;
   if (mayAskForHelp && (rest.includes("--help") || rest.includes("-h"))) {
     process.stdout.write(`${command.usage}\n\n${command.help}\n`);
@@ -37,7 +37,7 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
   }
 }
 
-/** A log that nobody reads, or whose disk hangs, holds up no end. */
+/** An unread log or a hanging disk must not delay the exit. */
 const lastLinesWithinMs = 1_000;
 
 function told(command: CliCommand, error: unknown): number {
@@ -47,14 +47,14 @@ function told(command: CliCommand, error: unknown): number {
   return isWrong ? 2 : 1;
 }
 
-/** What keeps a log has its last line in the log's own format; at a terminal a person reads it. */
+/** Long-running commands print the error as a log line, except on a terminal. */
 function tell({ name }: CliCommand, why: string, hint: string): void {
   const keepsLog = name === "start" || name === "reaper";
   if (keepsLog && !process.stderr.isTTY) openLog("error").error(`${name} failed`, { why, hint });
   else process.stderr.write(problem(why, hint));
 }
 
-/** Ours, and those of node:util's parseArgs. */
+/** Our own usage errors, and those of node:util's parseArgs. */
 function isWrongWords(error: unknown): boolean {
   if (error instanceof WrongWords) return true;
   const code = error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;

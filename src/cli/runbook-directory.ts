@@ -1,4 +1,4 @@
-// The YAML files of the directory that `runbooksFrom` names.
+// Reads the runbook YAML files from the directory that `runbooksFrom` names.
 
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";

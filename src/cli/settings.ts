@@ -1,4 +1,4 @@
-// The configuration and the secrets that a command runs with.
+// Reads the configuration file and the secrets that a CLI command runs with.
 
 import { isDeepStrictEqual } from "node:util";
 import { loadContext } from "../app/load-context.ts";
@@ -21,14 +21,14 @@ interface Loaded {
   readonly file: string;
   readonly bytes: Buffer;
   readonly check: PolicyCheck;
-  /** The files of each directory that it named. */
+  /** The files of each runbook directory that the configuration names. */
   readonly runbooks: ReadonlyMap<string, ReturnType<RunbookFiles>>;
   readonly config: Config | ConfigErrors;
 }
 
 let last: Loaded | null = null;
 
-/** Anybody's `policy` reads the files again. They are parsed and checked again only when a byte of them has changed. */
+/** Anybody's `policy` command reads the files again, so they are parsed and checked only when a byte has changed. */
 export function readConfigFile(file: string, check: PolicyCheck = checkPolicy): Config | ConfigErrors {
   const bytes = readLimited(file, maxConfigBytes);
   const filesIn = runbookFilesBeside(file);
@@ -52,7 +52,7 @@ export function readConfig(file: string): Config {
   return config;
 }
 
-/** Throws with the flag that names another file, where there is none. */
+/** If the file is missing, throws an error that mentions --config. */
 export function readIfThere(file: string, check?: PolicyCheck): Config | ConfigErrors {
   try {
     return readConfigFile(file, check);
@@ -64,7 +64,10 @@ export function readIfThere(file: string, check?: PolicyCheck): Config | ConfigE
   }
 }
 
-/** Secrets that the configuration names are looked up when it is known which one rules. Throws without Slack's token. */
+/**
+ * Secrets that the configuration names are looked up later, when the active configuration is known. Throws without
+ * Slack's token.
+ */
 export function readSecrets(env: NodeJS.ProcessEnv): Secrets {
   const botToken = env.SLACK_BOT_TOKEN ?? "";
   if (botToken === "")

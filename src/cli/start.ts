@@ -1,4 +1,4 @@
-// `countersign start`: the bot, until it is told to stop.
+// `countersign start`: runs the bot until a signal, an uncaught error or the end of Slack's connection stops it.
 import { randomBytes } from "node:crypto";
 import type { Bot } from "../app/bot.ts";
 import { startBot } from "../app/start-bot.ts";
@@ -29,7 +29,7 @@ export const start: CliRun = async (argv, env) => {
     signal,
     startBot({ config, reread: () => readConfigFile(file), secrets, log }),
   ]);
-  // Not started whole, so there is nothing to stop cleanly; what is durable is taken up at the next start.
+  // The bot has not fully started, so there is nothing to stop cleanly. Stored work resumes at the next start.
   if (bot === "fault") return faultExitCode;
   if (bot === "SIGINT" || bot === "SIGTERM") return 0;
   process.on("SIGHUP", () => reload(bot, log));
@@ -45,7 +45,7 @@ export const start: CliRun = async (argv, env) => {
   return typeof why === "string" ? 0 : slackExitCode;
 };
 
-/** Another policy in the file is only told of: it rules once it is countersigned. */
+/** A changed policy in the file is only reported: it takes effect once it is approved. */
 function reload(bot: Bot, log: Log): void {
   bot.reload().catch((error: unknown) => {
     log.error("the configuration could not be read again", { error: error instanceof Error ? error : undefined });

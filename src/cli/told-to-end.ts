@@ -1,4 +1,4 @@
-// A person or a supervisor ends the program by a signal, which may come twice at once.
+// Waits for SIGINT or SIGTERM, and treats signals that arrive together as one.
 
 /** Of one Ctrl-C, npm, a shell or a supervisor of the whole group may pass on several signals: they count as one. */
 const sameForMs = 5_000;

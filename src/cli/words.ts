@@ -1,7 +1,7 @@
-// Words of the command line that the command itself takes, among words that somebody else reads.
+// Takes a CLI command's own options out of the arguments, and leaves the rest for another parser.
 import { mergeOptionValues } from "../core/text/cli-options.ts";
 
-/** Wrong words: told with exit status 2. */
+/** Wrong arguments; reported with exit status 2. */
 export class WrongWords extends Error {
   override readonly name = "WrongWords";
 }
@@ -37,7 +37,7 @@ export function takeSwitch(
   return { on: argv.includes(name), rest: argv.filter((word) => word !== name) };
 }
 
-/** One word of the shell is one word of the verb: the grammar of Slack knows quotes of both kinds. */
+/** Quotes a shell argument so that it stays one token. The Slack grammar accepts both kinds of quotes. */
 export function quoted(word: string): string {
   if (!/\s/.test(word)) return word;
   return word.includes('"') ? `'${word}'` : `"${word}"`;

@@ -1,4 +1,4 @@
-// `help`: the few commands that everybody needs, all others by topic, or one of them with examples.
+// `help`: shows the most common commands, the commands of a topic, or one command with examples.
 
 import { code, message, type Part, type Piece } from "../core/messages/message.ts";
 import type { VerbEntry } from "../core/ports/requests.ts";
@@ -40,7 +40,7 @@ export const help = defineRead({
 
 const ofSignIn: readonly string[] = ["login", "logout", "unlink"];
 
-/** What everybody needs, on one screen of a phone. */
+/** The commands that everybody needs. They fit on one screen of a phone. */
 const first: Readonly<Record<string, readonly string[]>> = {
   "See what is wrong": ["diagnose", "status", "logs"],
   "Fix it": ["rollback", "restart", "scale"],
@@ -64,13 +64,13 @@ function overview(verbs: readonly VerbEntry[]) {
   ]);
 }
 
-/** By an example, which needs no explanation. */
+/** Shows a command by its first example, which needs no explanation. */
 const example = ({ examples: [first], word, summary }: VerbEntry): Piece => ({
   kind: "text",
   text: [code(`/ops ${first ?? word}`), ` ${summary}`],
 });
 
-/** With what must be typed; the flags stand in `help COMMAND`. */
+/** Shows a command with its arguments. The flags are in `help COMMAND`. */
 const line = ({ usage, summary }: VerbEntry): Piece => ({
   kind: "text",
   text: [code(`/ops ${usage.replaceAll(/ \[--[^\]]*\]/g, "")}`), ` ${summary}`],

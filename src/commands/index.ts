@@ -1,4 +1,4 @@
-// All verbs: these lists are the list of the bot's powers.
+// The registry of all verbs, and so of everything that the bot can do.
 
 import { approvalService } from "../core/records/statement.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
@@ -30,7 +30,7 @@ import { sparkVerbs } from "./spark/index.ts";
 import { trafficVerbs } from "./traffic/index.ts";
 import { upgradeVerbs } from "./upgrades/index.ts";
 
-/** By which port a verb of the bot's own asks outside systems. */
+/** The port through which a built-in verb queries external systems. */
 const ports: Readonly<Record<string, "logs" | "traces">> = { search: "logs", traces: "traces" };
 
 function withSystems(verb: AnyAction): AnyAction {
@@ -39,7 +39,7 @@ function withSystems(verb: AnyAction): AnyAction {
   return { ...verb, asks: systems.filter((system) => system[port] !== undefined).map(({ name }) => name) };
 }
 
-/** What the plots of a verb mark. A diagnosis has read the releases itself. */
+/** The markers that each verb's plots get. A diagnosis reads the releases itself. */
 const marks: Readonly<Record<string, readonly Marks[]>> = {
   diagnose: [carriedOut],
   search: [releases, carriedOut],
@@ -51,7 +51,10 @@ function marking(verb: AnyAction): AnyAction {
   return those === undefined ? verb : withMarks(verb, those);
 }
 
-/** In the order in which people read them. `AnyAction` forgets what each one's own types say; only dispatch calls them, with what they ask for. */
+/**
+ * The verb groups in display order. `AnyAction` erases each verb's own types; only dispatch calls them, with the ports
+ * that they ask for.
+ */
 export const verbGroups: readonly VerbGroup[] = named([
   { ...cluster, verbs: (cluster.verbs as unknown as readonly AnyAction[]).map(withSystems) },
   rolloutVerbs,
@@ -73,11 +76,11 @@ const all = verbGroups.flatMap((group) => group.verbs);
 /** What people type → action. */
 export const verbs: ReadonlyMap<string, AnyAction> = new Map(all.map((action) => [action.name, action]));
 
-/** Those, and what only callers of the approval service ask for: all that rules can be about. */
+/** All verbs that policy rules can name: the typed ones, and the one that only callers of the approval service use. */
 export const ruledVerbs: ReadonlyMap<string, AnyAction> = new Map([...verbs, [statement.name, statement]]);
 const ruled = [...ruledVerbs.values()];
 
-/** As plain data: a configuration holds it. */
+/** The traits of each verb as plain data, so that a configuration can hold them. */
 export const verbTraits: TraitsByVerb = Object.fromEntries(
   ruled.map(({ name, intent = "other", alsoDecidedAs = [], usableBy, stops, shows = [], showsKinds = [] }) => [
     name,

@@ -1,17 +1,17 @@
-// What people type for which verb, where several have the same word.
+// Gives each verb a unique name, with its system's name as a prefix if the short name is taken.
 import type { AnyAction } from "../core/verbs/action.ts";
 
-/** Verbs on the same things, under the title that people read over them. */
+/** Related verbs, with the title under which they are listed. */
 export interface VerbGroup {
-  /** Of an outside system: `NAME VERB` means its verb, whoever has the short word. */
+  /** The name of an external system. `NAME VERB` always means its verb, even if another group has the short name. */
   readonly name?: string;
   readonly title: string;
   readonly verbs: readonly AnyAction[];
 }
 
 /**
- * A short word is the first group's that has it, and keeps that meaning: systems are added at the end. Whose word is taken goes by
- * `NAME VERB` alone: in rules, in the audit log and in help too.
+ * The first group with a short name keeps it, so new systems are added at the end. A verb whose name is taken is called
+ * only `NAME VERB`, also in rules, the audit log and help.
  */
 export function named(groups: readonly VerbGroup[]): readonly VerbGroup[] {
   const taken = new Set<string>();

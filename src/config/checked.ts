@@ -1,4 +1,4 @@
-// Raw configuration held to the schema: every error at once, in words.
+// Validates raw configuration against the schema and reports all errors as sentences.
 import type { ErrorObject, ValidateFunction } from "ajv";
 import type { Section } from "../core/config/settings.ts";
 import type { Json, JsonObject } from "../core/json/json.ts";
@@ -9,7 +9,7 @@ import { suggestion } from "./suggestion.ts";
 import { namedTwice, withNewNames } from "./written.ts";
 
 export interface Checked {
-  /** By today's names of its keys. It is what the schema says only where there are no problems. */
+  /** The configuration with the current key names. It matches the schema only if there are no problems. */
   readonly file: JsonObject;
   readonly problems: readonly Problem[];
 }

@@ -1,21 +1,21 @@
-// Checks that several definitions share: what a JSON Schema cannot say.
+// Shared checks of configuration values that JSON Schema can't express.
 
 import type { Check, Problem } from "../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 
-/** The 31st of February is parsed as a day of March: what comes back must be what was written. */
+/** February 31 parses as a day in March, so the parsed day must equal the written one. */
 function isMoment(text: string): boolean {
   const day = text.slice(0, 10);
   const parsed = new Date(`${day}T00:00:00Z`);
   return !Number.isNaN(Date.parse(text)) && !Number.isNaN(parsed.getTime()) && parsed.toISOString().startsWith(day);
 }
 
-/** What must hold of a value, and what people read where it does not. */
+/** Builds a check that reports `says` unless the value satisfies `holds`. */
 export function unless(holds: (written: Json) => boolean, says: string): Check {
   return (written) => (holds(written) ? [] : [{ path: [], says }]);
 }
 
-/** The same of a text, with which the sentence begins. */
+/** Like `unless`, for a string. The message begins with the string. */
 export function unlessText(holds: (written: string) => boolean, says: string): Check {
   return (written) => {
     const came = String(written);
@@ -26,13 +26,13 @@ export function unlessText(holds: (written: string) => boolean, says: string): C
 export const isRealMoment = unlessText(isMoment, "is not a moment that exists.");
 export const isRealDay = unlessText((day) => isMoment(`${day}T00:00:00Z`), "is not a day that exists.");
 
-/** Of an object with `from` and `until`. */
+/** Checks that an object's `until` is after its `from`. */
 export const endsLater = unless(
   (written) => !(Date.parse(textAt(written, "from")) >= Date.parse(textAt(written, "until"))),
   "It ends before it begins.",
 );
 
-/** `what` is named with the object's own name, where it has one. */
+/** Checks that exactly one of the keys is set. The message names `what` and the object's name, if it has one. */
 export function exactlyOne(what: string, keys: readonly string[]): Check {
   return (written) => {
     const given = keysIn(written, keys);
@@ -48,7 +48,7 @@ export function keysIn<Key extends string>(written: Json, keys: readonly Key[]):
   return isJsonObject(written) ? keys.filter((key) => Object.hasOwn(written, key)) : [];
 }
 
-/** Of a list of objects: each has a name of its own. */
+/** Checks that the objects of a list have unique names. */
 export function ownNames(what: string): Check {
   return (written) => {
     const names = (written as readonly Json[]).map((one) => textAt(one, "name"));
@@ -60,7 +60,7 @@ export function ownNames(what: string): Check {
   };
 }
 
-/** One name alone stands for a list of it. */
+/** Reads a list of names. A single name counts as a list of one. */
 export function listed(written: Json, key: string): readonly string[] {
   const single = textAt(written, key);
   return single === "" ? listAt(written, key).map(String) : [single];

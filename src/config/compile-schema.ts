@@ -1,4 +1,4 @@
-// A schema of ours as ajv's function.
+// Compiles a JSON Schema into an ajv validation function.
 import { Ajv2020, type Options, type ValidateFunction } from "ajv/dist/2020.js";
 import type { Schema } from "../core/config/settings.ts";
 import { linearRegExp } from "./linear-reg-exp.ts";
@@ -10,19 +10,19 @@ const options: Options = {
   verbose: true,
   strict: true,
   allowUnionTypes: true,
-  // The schema is held to its dialect by a test; doing it at each start would take most of the start.
+  // A test validates the schema against its dialect. Doing that at start-up would dominate the start-up time.
   meta: false,
   validateSchema: false,
   inlineRefs: false,
 };
 
-/** Each file is checked once: making the code small would take longer than running it as it is. */
+/** Each file is validated once, so optimizing the generated code would cost more than it saves. */
 export function compileSchema<Raw>(schema: Schema): ValidateFunction<Raw> {
   const ajv = new Ajv2020({ ...options, code: { regExp: linearRegExp, optimize: false } });
   return ajv.compile<Raw>(sharedSchema(schema));
 }
 
-/** The same as ajv keeps its text, from which `ajv/dist/standalone` makes a module. */
+/** Compiles the schema and keeps the source, from which `ajv/dist/standalone` makes a module. */
 export function schemaInSource(schema: Schema): { readonly ajv: Ajv2020; readonly validate: ValidateFunction } {
   const ajv = new Ajv2020({ ...options, code: { regExp: linearRegExp, source: true, esm: true } });
   return { ajv, validate: ajv.compile(sharedSchema(schema)) };

@@ -1,4 +1,4 @@
-// The configuration's schema as a function, compiled when it is first asked for; the published program has it compiled already.
+// Compiles the validator of the configuration on demand. The published build has it precompiled.
 import type { ValidateFunction } from "ajv";
 import type { Section } from "../core/config/settings.ts";
 import { compileSchema } from "./compile-schema.ts";

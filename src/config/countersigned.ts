@@ -1,4 +1,5 @@
-// Which parts of the file need approval when they change: who counts, with which rights, where, and how long the evidence lasts.
+// Selects the parts of the configuration whose changes need approval.
+// They decide who counts, with which rights, where, and how long the evidence is kept.
 import type { Config } from "../core/config/config.ts";
 import type { Section } from "../core/config/settings.ts";
 import { canonicalJson } from "../core/json/digest.ts";
@@ -12,10 +13,10 @@ const wholeSections: readonly string[] = [
   ...["runbooks", "schedules", "incidents", "agents"],
 ];
 
-/** Of `limits` only what decides whose groups count, and for how long they can be lent. */
+/** The keys of `limits` that need approval: those that decide whose groups count, and the longest delegation. */
 const countersignedLimits: readonly string[] = ["slackGroupCacheTtl", "delegation"];
 
-/** Those parts of a checked file, as they were written. */
+/** Returns the parts of a validated file that need approval, as they were written. */
 export function countersignedIn(file: JsonObject, more: readonly Section[] = []): JsonObject {
   const names = [...wholeSections, ...more.filter((one) => one.isCountersigned).map((one) => one.name)];
   const sections = names.flatMap((name) => (file[name] === undefined ? [] : [[name, file[name]]]));
@@ -23,7 +24,7 @@ export function countersignedIn(file: JsonObject, more: readonly Section[] = [])
   return Object.fromEntries([...sections, ...(Object.keys(limits).length === 0 ? [] : [["limits", limits]])]);
 }
 
-/** The rest of a file around other countersigned parts. */
+/** Returns the file with its parts that need approval replaced by `parts`. */
 export function withCountersigned(file: JsonObject, parts: JsonObject, more: readonly Section[] = []): JsonObject {
   const own = countersignedIn(file, more);
   const rest = Object.entries(file).filter(([name]) => own[name] === undefined);
@@ -31,12 +32,12 @@ export function withCountersigned(file: JsonObject, parts: JsonObject, more: rea
   return { ...Object.fromEntries(rest), ...parts, limits };
 }
 
-/** Whether it was accepted by a version that countersigned less: all that it left to the file is then still open. */
+/** Whether the parts were accepted by an older version, which required approval for fewer sections. */
 export function isIncomplete(parts: JsonObject): boolean {
   return parts.clusters === undefined;
 }
 
-/** Of what an earlier version left to the file, the file's word is taken. */
+/** Fills the sections that an older version did not cover from the file. */
 export function completed(parts: JsonObject, file: JsonObject): JsonObject {
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
@@ -44,7 +45,7 @@ export function completed(parts: JsonObject, file: JsonObject): JsonObject {
   return { ...Object.fromEntries(leftOpen), ...parts };
 }
 
-/** With today's keys, and without defaults that are written out: parts that differ in no more than that are the same policy. */
+/** Normalizes the parts to the current keys and drops explicit defaults, so that equivalent policies compare equal. */
 export function meaningOfParts(parts: JsonObject, more: readonly Section[] = []): JsonObject {
   const schema = configSchemaWith(more);
   return mapAt(meaningOf(schema, withNewNames(schema, parts)));

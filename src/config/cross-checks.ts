@@ -1,4 +1,4 @@
-// What is wrong between sections: names that another one does not have, and settings that need another section.
+// Checks the configuration across sections: unknown names, and settings that need another section.
 import type { Config } from "../core/config/config.ts";
 import type { Problem } from "../core/config/settings.ts";
 import { listAt, textAt } from "../core/json/json.ts";
@@ -24,14 +24,14 @@ export function problemsBetween(config: Config): readonly Problem[] {
   ];
 }
 
-/** Nobody reads an alarm in the place where every event is told. */
+/** People would miss a break-glass alert in the audit channel, which receives every event. */
 function breakGlassProblems({ policy, channels }: Config): readonly Problem[] {
   if (policy.breakGlass?.tell.every((name) => name === channels.audit) !== true) return [];
   const says = "Add a channel besides the audit channel, where people notice that break-glass was used.";
   return [{ path: ["breakglass", "notifyChannels"], says }];
 }
 
-/** Once people sign in, no cluster may be left in which all of them are the bot. */
+/** With sign-in, every cluster needs impersonation. Otherwise everybody would act as the bot there. */
 function impersonationProblems({ clusters, identity }: Config): readonly Problem[] {
   if (identity === null) return [];
   return clusters.flatMap(({ name, impersonation }, index) => {

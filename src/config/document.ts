@@ -1,4 +1,4 @@
-// The configuration's YAML text: parsed strictly, with the line of every path.
+// Parses the configuration's YAML strictly and tracks the line of every path.
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import type { Json } from "../core/json/json.ts";
 import { withoutSecretsOf } from "../core/secrets/secrets.ts";
@@ -8,12 +8,12 @@ import type { Path, Problem } from "./problem.ts";
 
 export interface ConfigDocument {
   readonly value: Json;
-  /** The line where the value of a path stands, or of the nearest part above it that exists. */
+  /** Returns the line of the value at a path, or of its nearest existing parent. */
   readonly lineOf: (path: Path) => number;
   readonly problems: readonly (Problem & { readonly line: number })[];
 }
 
-/** Warnings are problems as well: what two readers could take differently is not loaded. */
+/** YAML warnings count as problems, so an ambiguous file is not loaded. */
 export function parseConfigText(written: string | Uint8Array): ConfigDocument {
   const text = typeof written === "string" ? written : writtenText(written);
   return typeof text === "string" ? parsed(text) : unreadable(text);

@@ -1,4 +1,4 @@
-// Kinds of values that several sections have, and checks that they share.
+// Value types that several configuration sections share, such as names, channels, times and weekly hours.
 
 import * as s from "../core/config/settings.ts";
 import { asClusterName, asGroupName, type GroupName } from "../core/ids.ts";
@@ -22,7 +22,7 @@ export const channelSchema = { type: "string", pattern: channelPattern, examples
 export const channel = s.kind<string>(channelSchema);
 export const channels = s.namesOf<string>({ items: channelSchema });
 
-/** Slack's ids: names and e-mail addresses can pass to somebody else. */
+/** Only Slack ids are accepted, because names and e-mail addresses can pass to somebody else. */
 export const memberSchema = { type: "string", pattern: "^[UW][A-Z0-9]{2,}$", examples: ["U024BE7LH"] };
 
 /** Minutes after local midnight. */
@@ -36,7 +36,7 @@ export const clock = s.kind(
 );
 
 const momentPattern = "^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}(:[0-9]{2})?(Z|[+-][0-9]{2}:?[0-9]{2})$";
-/** In ms; one that does not exist is a problem, and no moment until then. */
+/** A timestamp in ms. An invalid date is reported as a problem and read as 0. */
 export const moment = s.kind(
   { type: "string", pattern: momentPattern, examples: ["2026-12-23T18:00:00+01:00"], check: isRealMoment },
   (written) => Date.parse(String(written)) || 0,
@@ -46,7 +46,7 @@ export const daySchema = { type: "string", pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}
 export const day = s.kind<string>({ ...daySchema, check: isRealDay });
 
 export const zone = s.kind<string>({ type: "string", minLength: 1, maxLength: 500, examples: ["Europe/Berlin"] });
-/** Zones of the policy are checked with its meaning; all others here. */
+/** The policy's time zones are checked with the policy. This checks all others. */
 export const isRealZone = unlessText(isZone, "is not an IANA time zone; write one such as Europe/Berlin or UTC.");
 
 export const allowPrivateNetwork = s.flag(
@@ -85,7 +85,7 @@ export const weekly = s.object(
   },
 );
 
-/** In the policy's time zone where it names none. */
+/** Uses the policy's time zone if the hours name none. */
 export function weeklyWindow({ timeZone, ...hours }: Weekly, usual: string): WeeklyWindow {
   return { kind: "weekly", zone: timeZone ?? usual, ...hours };
 }

@@ -1,7 +1,7 @@
-// Patterns of the schema in the linear engine, in ajv's form: they never reach the native one.
+// Adapts the linear-time RE2 engine to ajv, so that schema patterns never run on the native engine.
 import { RE2JS } from "re2js";
 
-/** Each is compiled when a text first meets it: most files use few of them. */
+/** Compiles each pattern on first use, because most files use few of them. */
 export const linearRegExp = Object.assign(
   (pattern: string) => {
     let re2: RE2JS | undefined;
@@ -9,7 +9,7 @@ export const linearRegExp = Object.assign(
       re2 ??= RE2JS.compile(pattern);
       return re2.matcher(text).find();
     };
-    // ajv keeps patterns by their text, so each needs its own.
+    // ajv caches patterns by `toString`, so each needs a distinct one.
     return { test, toString: () => pattern };
   },
   { code: "linearRegExp" },

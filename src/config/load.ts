@@ -1,4 +1,4 @@
-// The configuration file's text → the typed configuration, or every error with its line.
+// Loads the configuration file's text into the typed configuration, or returns every error with its line.
 
 import type { Config, PolicyCheck, PolicyFacts } from "../core/config/config.ts";
 import type { Section } from "../core/config/settings.ts";
@@ -21,23 +21,23 @@ import { suggested } from "./suggestion.ts";
 import { configOf } from "./typed.ts";
 import { pathIn, problemsIn, withNewNames } from "./written.ts";
 
-/** The words that rules can name; of those that are absent nothing is checked. */
+/** The names that rules can refer to. A list that is absent is not checked. */
 type Words = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;
 
 export interface LoadContext extends Words {
   /** Absent: no verb is known, so agents may use none. */
   readonly traits?: TraitsByVerb;
-  /** The check of the policy's meaning, from approvals. */
+  /** The semantic check of the policy, from `approvals`. */
   readonly check: PolicyCheck;
-  /** Why the bot can't type a command by itself, or null; absent: commands of reports are not checked. */
+  /** Returns why the bot can't run a command unattended, or null. If absent, commands of reports are not checked. */
   readonly whyNoReport?: (command: string) => string | null;
-  /** The same for an item of a checklist, whose target the incident supplies. */
+  /** The same check for a checklist item, whose target the incident supplies. */
   readonly whyNoItem?: (command: string) => string | null;
   /** Absent: commands of runbooks are not checked. */
   readonly stepCommand?: StepCommand;
-  /** Why a command would mean something else here than when it is typed, or null. */
+  /** Refuses a command that would mean something else here than when it is typed. Otherwise returns null. */
   readonly whyAmbiguous?: (command: string, isConfigured: (system: string) => boolean) => Refusal | null;
-  /** Reads the directory of `runbooksFrom`. An accepted policy holds its runbooks, and never asks. */
+  /** Reads the directory of `runbooksFrom`. An accepted policy contains its runbooks, so this is not called for it. */
   readonly runbookFiles?: RunbookFiles;
   /** Sections that are defined outside this folder. */
   readonly sections?: readonly Section[];
@@ -48,15 +48,15 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
   const { value, lineOf, problems } = parseConfigText(text);
   if (problems.length > 0) return errorsAt(lineOf, fileName, problems);
   const schema = configSchemaWith(context.sections);
-  // Problems name today's keys, and older files have others.
+  // Problems use the current key names, but an older file may use the former ones.
   const errors: Errors = (all) => errorsAt((path) => lineOf(pathIn(schema, value, path)), fileName, all);
   const whole = withRunbookFiles({ value, errors }, context.runbookFiles);
   return "kind" in whole ? whole : configIn(whole.value, context, whole.errors);
 }
 
 /**
- * The configuration with other countersigned parts in place of its file's, held to the same checks: how what was accepted is
- * read again by this version of the bot, beside the channels and ports that the file names now.
+ * Replaces the parts of the configuration that need approval, and validates the result. This is how the bot reloads an
+ * accepted policy next to the channels and ports of the current file.
  */
 export function withPolicy(config: Config, source: JsonObject, context: LoadContext): Config | ConfigErrors {
   const accepted = withNewNames(configSchemaWith(context.sections), completed(source, config.file));
@@ -86,7 +86,7 @@ function furtherProblems(value: Json, known: readonly Problem[], context: LoadCo
 interface Found {
   readonly config: Config;
   readonly problems: readonly Problem[];
-  /** Of words that match nothing: no bot stops for them. */
+  /** Names that match nothing. They don't stop the bot. */
   readonly warnings: readonly Problem[];
 }
 
@@ -99,7 +99,7 @@ function found(
   const ofPolicy = check(policyFacts(config, words));
   const ofMeaning = (isWarning: boolean) =>
     ofPolicy.filter((one) => (one.isWarning === true) === isWarning).map((one) => suggested(one));
-  // Files of the first release may have hours of break-glass that end when they begin: a whole day.
+  // Files of the first release may have break-glass hours that end when they begin, which means a whole day.
   const ofFile = problemsIn(configSchemaWith(sections), file).filter(
     ({ path: [first, second] }) => first !== "breakglass" || second !== "when",
   );
@@ -127,7 +127,7 @@ export function isConfigErrors(value: Config | ConfigErrors): value is ConfigErr
   return "kind" in value && value.kind === "config-errors";
 }
 
-/** What the policy of a configuration is checked against. */
+/** Collects the facts that a configuration's policy is checked against. */
 export function policyFacts(config: Config, words: Words): PolicyFacts {
   return {
     ...words,

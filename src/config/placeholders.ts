@@ -1,10 +1,10 @@
-// Faulty rules set aside, so that the rest of a policy is checked in the same go: all errors at once.
+// Replaces invalid policy rules with placeholders, so that the rest is checked and all errors appear at once.
 import { isJsonObject, type Json, listAt, textAt } from "../core/json/json.ts";
 import { type Problem, pathText } from "./problem.ts";
 
 /**
- * The value with a harmless rule in the place of each rule that the schema refuses, under the same name and index; null when
- * something else is wrong too, since then nothing further can be said.
+ * Replaces each rule that the schema refuses with a harmless one of the same name and index. Returns null if something
+ * else is invalid too, because no further check is possible then.
  */
 export function withPlaceholders(value: Json, problems: readonly Problem[]): Json | null {
   const faulty = new Set<number>();
@@ -20,7 +20,7 @@ export function withPlaceholders(value: Json, problems: readonly Problem[]): Jso
   return { ...value, policy: { ...value.policy, rules: mended } };
 }
 
-/** Problems that are not about a rule that was set aside. */
+/** Returns the problems that are not about a replaced rule. */
 export function beyond(problems: readonly Problem[], setAside: readonly Problem[]): readonly Problem[] {
   const places = new Set(setAside.map(({ path }) => pathText(path.slice(0, 3))));
   return problems.filter(({ path }) => !places.has(pathText(path.slice(0, 3))));

@@ -1,4 +1,4 @@
-// What is wrong with a configuration: where, what came, and what would be right.
+// Types and formatting for configuration errors: the location, the value found and the expected value.
 
 import type { Problem } from "../core/config/settings.ts";
 import type { Json } from "../core/json/json.ts";

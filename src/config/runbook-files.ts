@@ -1,4 +1,4 @@
-// `runbooksFrom`: the files of a directory as further entries of `runbooks`, each with its own place in errors.
+// Loads the files of the `runbooksFrom` directory as further `runbooks`. Errors name their own file and line.
 import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json/json.ts";
 import { type ConfigDocument, parseConfigText } from "./document.ts";
 import { type ConfigErrors, errorsAt, type Problem } from "./problem.ts";

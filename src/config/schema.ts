@@ -1,8 +1,8 @@
-// The one configuration file: its sections, and what of them the bot runs with.
-//
-// To add a section: define it in `sections/` with the kinds of core/settings.ts, name it in `configuration`, and give it to the
-// bot in `configOf`. A section that is defined outside this folder, such as an outside system's, is a `Section`: whoever puts the
-// bot together hands it in with `LoadContext.sections`, and reads it with `sectionIn`.
+// Assembles the JSON Schema of the configuration file from its sections.
+// To add a section, define it in `sections/` with the kinds of core/settings.ts, list it in `configuration`, and pass
+// it to the bot in `configOf`.
+// A section from outside this folder, such as an outside system's, is a `Section`. The composition root passes it in
+// `LoadContext.sections` and reads it with `sectionIn`.
 
 import * as s from "../core/config/settings.ts";
 import { access } from "./sections/access.ts";
@@ -57,7 +57,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   ...{ retention, limits, jobs, http, operations },
 });
 
-/** With sections from outside this folder. */
+/** Returns the schema with the given sections from outside this folder added. */
 export function configSchemaWith(sections: readonly s.Section[] = []): s.Schema {
   return {
     $schema: "https://json-schema.org/draft/2020-12/schema",

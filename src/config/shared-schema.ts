@@ -1,10 +1,10 @@
-// The same schema with what stands in it several times written once: a validator of it is compiled in a fraction of the time.
+// Moves repeated parts of a JSON Schema into `$defs`, so that its validator compiles much faster.
 import type { Schema } from "../core/config/settings.ts";
 
-/** Smaller ones are as well compiled where they stand. */
+/** Smaller parts, in characters of JSON, compile just as fast inline. */
 const worthSharing = 60;
 
-/** Descriptions are for readers: without them many parts are the same. What else errors show stays, such as examples. */
+/** Drops descriptions, which makes many parts identical. Anything that errors show, such as examples, stays. */
 export function sharedSchema(schema: Schema): Schema {
   const counts = new Map<string, number>();
   const count = (part: Schema): Schema => {
@@ -30,7 +30,7 @@ export function sharedSchema(schema: Schema): Schema {
   return { ...made, $defs: { ...made.$defs, ...shared } };
 }
 
-/** Without its description, and with `change` made to each schema in it. */
+/** Returns the schema without its description, with `change` applied to each subschema. */
 function mapped({ description: _, ...schema }: Schema, change: (part: Schema) => Schema): Schema {
   const { properties, items, additionalProperties, if: condition, else: otherwise, $defs } = schema;
   return {

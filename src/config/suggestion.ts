@@ -1,9 +1,9 @@
-// What would be right in place of an unknown name, in words.
+// Builds the “did you mean” suggestions for unknown names in the configuration.
 import type { PolicyProblem } from "../core/config/config.ts";
 import { nearest } from "../core/text/nearest.ts";
 import type { Path, Problem } from "./problem.ts";
 
-/** “did you mean X?”, or all that would be right when they are few. */
+/** Suggests the nearest name, or lists the valid names if there are few. */
 export function suggestion(given: string, names: readonly string[]): string {
   const [near] = nearest(given, names, 1);
   if (near !== undefined) return `did you mean “${near}”?`;
@@ -15,12 +15,12 @@ export function unknown(path: Path, what: string, given: string, known: readonly
   return { path, says: `There is no ${what} “${given}”; ${suggestion(given, known)}`, came: given };
 }
 
-/** No problem where it is one of those that are known. */
+/** Reports a problem unless the name is known. */
 export function unlessKnown(path: Path, what: string, given: string, known: readonly string[]): readonly Problem[] {
   return known.includes(given) ? [] : [unknown(path, what, given, known)];
 }
 
-/** A problem of the policy's meaning, with what would be right. */
+/** Turns a policy problem into a configuration problem with a suggestion. */
 export function suggested({ path, says, known, came }: PolicyProblem, within: Path = []): Problem {
   const right = known === undefined ? "" : `; ${suggestion(came ?? "", known)}`;
   return { path: [...within, ...path], says: `${says}${right}`, came: came ?? "" };

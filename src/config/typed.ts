@@ -1,4 +1,4 @@
-// What the bot runs with: the sections as they are read, in the words of the rest of the program.
+// Converts the validated configuration file into the typed `Config` that the bot runs with.
 import type { Config } from "../core/config/config.ts";
 import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
@@ -21,7 +21,7 @@ import { retentionConfig } from "./sections/retention.ts";
 import { runbookOf } from "./sections/runbooks/runbooks.ts";
 import { withOldNames } from "./written.ts";
 
-/** Of a file that the schema lets through; what the other checks find may still be wrong in it. */
+/** Expects a file that passed the schema. The other checks may still find problems in it. */
 export function configOf(file: JsonObject, more: readonly Section[] = []): Config {
   const read = readSetting(configuration, file);
   const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = read;
@@ -57,7 +57,10 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
   };
 }
 
-/** Of the policy as it is meant, and of all other countersigned parts as they were written, by the names of the first release. */
+/**
+ * Combines the policy's own digest with all other parts that need approval, as written, under the key names of the
+ * first release.
+ */
 function digestOfAll(policy: Digest, source: Json): Digest {
   const { groups: _, policy: __, breakglass: ___, ...others } = source as JsonObject;
   return digestOf({ policy, others });

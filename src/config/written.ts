@@ -1,4 +1,4 @@
-// Walks what is written along its definition: old names of keys, what no schema can say, and what a file means in the end.
+// Walks raw configuration along its schema to rename old keys, run custom checks and drop defaults.
 
 import { check, oldName, type Problem, type Schema } from "../core/config/settings.ts";
 import { canonicalJson } from "../core/json/digest.ts";
@@ -6,7 +6,10 @@ import { at, isJsonObject, type Json } from "../core/json/json.ts";
 import { keysIn, within } from "./checks.ts";
 import type { Path } from "./problem.ts";
 
-/** The parts that a value consists of, each with its definition; free maps have no definition for theirs. */
+/**
+ * Applies `change` to each child of a value, with the child's schema. Children of free-form maps have no schema and
+ * stay unchanged.
+ */
 function changed(
   schema: Schema,
   written: Json,
@@ -35,7 +38,7 @@ function lookedAt(schema: Schema, written: Json, look: Look): readonly Problem[]
   return problems;
 }
 
-/** Of what the schema has let through. */
+/** Runs the custom checks on a value that passed the schema. */
 export function problemsIn(schema: Schema, written: Json, path: Path = []): readonly Problem[] {
   return within(
     path,
@@ -62,7 +65,10 @@ export function withNewNames(schema: Schema, written: Json): Json {
   return renamed(schema, written, (key, old) => [old, key]);
 }
 
-/** As files of the first release say it: a policy's digest is made of this, so that a new name alone changes none. */
+/**
+ * Uses the key names of the first release. A policy's digest is computed from these, so renaming a key does not change
+ * it.
+ */
 export function withOldNames(schema: Schema, written: Json): Json {
   return renamed(schema, written, (key, old) => [key, old]);
 }
@@ -70,7 +76,7 @@ export function withOldNames(schema: Schema, written: Json): Json {
 type Way = (key: string, old: string) => readonly [from: string, to: string];
 
 function renamed(schema: Schema, written: Json, way: Way): Json {
-  // Before its keys have other names, by which their definitions are not found.
+  // Renames the children first, because their schemas are looked up by the keys as they are.
   const inner = changed(schema, written, (part, value) => renamed(part, value, way));
   const names = new Map(
     Object.entries(schema.properties ?? {}).flatMap(([key, { [oldName]: old }]) =>
@@ -81,7 +87,7 @@ function renamed(schema: Schema, written: Json, way: Way): Json {
   return Object.fromEntries(Object.entries(inner).map(([key, part]) => [names.get(key) ?? key, part]));
 }
 
-/** The same place by the keys that the file has. */
+/** Translates a path to the key names that the file uses. */
 export function pathIn(schema: Schema, written: Json | undefined, [step, ...rest]: Path): Path {
   if (step === undefined) return [];
   const inner = typeof step === "number" ? schema.items : schema.properties?.[step];
@@ -90,7 +96,7 @@ export function pathIn(schema: Schema, written: Json | undefined, [step, ...rest
   return [key, ...pathIn(inner ?? {}, at(written, key), rest)];
 }
 
-/** Without what says nothing: defaults that are written out, and lists of one name. */
+/** Normalizes a value: drops explicit defaults, and turns a single name into a list. */
 export function meaningOf(schema: Schema, written: Json): Json {
   const { properties = {}, type } = schema;
   if (typeof written === "string" && type?.includes("array") === true) return [written];

@@ -1,14 +1,17 @@
-// Accounts: under whose name the bot does what nobody typed. By themselves they only read.
+// Bot accounts: the identities that run unattended commands. On their own they can only read.
 import type { AccountConfig } from "./config/config.ts";
 import { asHumanId } from "./ids.ts";
 import { approvedPrefix } from "./kube/role.ts";
 import type { Person } from "./person.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 
-/** As rules name it in `subjects`, and records as its id; no member id of Slack looks so. */
+/** The prefix of an account in a rule's `subjects` and in audit records. No Slack member id starts like this. */
 export const accountPrefix = "account:";
 
-/** In no group, so that no approval can be its own; as surely known as a sign-in, since the countersigned configuration names it. */
+/**
+ * An account is in no group, so it can never approve. Its assurance equals a sign-in's, because the approved
+ * configuration names it.
+ */
 export function accountPerson({ name, title, user, groups }: AccountConfig, zone: string): Person {
   const id = `${accountPrefix}${name}`;
   return {
@@ -23,12 +26,12 @@ export function accountPerson({ name, title, user, groups }: AccountConfig, zone
   };
 }
 
-/** Names in clusters that only the cluster or an approval may give. */
+/** Whether the user or group name is reserved for the cluster itself or for approvals. */
 export function isReservedName(name: string): boolean {
   return name.startsWith("system:") || name.startsWith(approvedPrefix);
 }
 
-/** What it asks for becomes a request only when a person asks for it. */
+/** Refuses a change by an account. Only a person can make a request. */
 export function accountCannot(title: string): Refusal {
   return refuse(
     "not-a-member",

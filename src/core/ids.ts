@@ -1,4 +1,4 @@
-// Branded ids and how they are made; nothing else makes one.
+// Branded id types, and the only functions that create and parse them.
 
 declare const brand: unique symbol;
 type Branded<Name extends string> = string & { readonly [brand]: Name };
@@ -16,7 +16,7 @@ export type HumanId = Branded<"HumanId">;
 /** 128 random bits in base64url: holding it is a right. */
 export type Nonce = Branded<"Nonce">;
 
-/** Of jobs that are about no request. */
+/** The request id of jobs that belong to no request. */
 export const noRequest = "" as RequestId;
 
 /** Crockford's alphabet in lower case: no i, l, o, u. */
@@ -35,7 +35,7 @@ export function newDelegationId(random: RandomBytes): DelegationId {
   return `d-${sevenLetters(random)}` as DelegationId;
 }
 
-/** 30 random bits for two people's eyes to compare, in Crockford's letters: `4K7-M2Q`. */
+/** Returns a 30-bit random code that two people can compare, in Crockford's alphabet: `4K7-M2Q`. */
 export function newMatchCode(random: RandomBytes): string {
   const text = [...random(6)].map((byte) => letters[byte & 31]).join("");
   return `${text.slice(0, 3)}-${text.slice(3)}`.toUpperCase();

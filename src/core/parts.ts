@@ -1,23 +1,23 @@
-// The one list of the bot's parts and of the states in which it refuses changes. From it follow `/readyz`, the metrics, the log,
-// `doctor`, `status` in Slack, what operators are told, and which alert and runbook each has.
-//
-// A freeze is not among them: the policy refuses then, in some places, and `freezes` says where.
+// Lists the bot's components and the states in which it refuses changes.
+// `/readyz`, the metrics, the log, `doctor`, `status` in Slack, operator notifications, alerts and their runbooks all
+// derive from this list.
+// Freezes are not here: the policy enforces them in some scopes, and `freezes` lists them.
 import type { PartKind } from "./ports/health.ts";
 import type { Refusal } from "./refusal.ts";
 
 export interface PartOfList {
   readonly title: string;
-  /** What the title is while it is not well. */
+  /** Completes the title while the component is unhealthy, such as "is down". */
   readonly state: string;
-  /** Whether changes are refused while it is not well. */
+  /** Whether changes are refused while it is unhealthy. */
   readonly stops: boolean;
   /** The alert, and the runbook of the same name in docs/operate/alerts.md. */
   readonly alert: string;
   /** Whether `/readyz` answers 503 for it. */
   readonly unready: boolean;
-  /** Whether it may be down for a moment, which is nobody's news: a connection that is opened anew. */
+  /** Whether short outages, such as a reconnect, are normal and not reported. */
   readonly blinks: boolean;
-  /** Whether the audit channel is told of it as it happens, by an event or a message of its own. */
+  /** Whether the audit channel already hears of it, through an event or a message of its own. */
   readonly isToldThere: boolean;
 }
 
@@ -55,26 +55,26 @@ export const partList: Readonly<Record<PartKind, PartOfList>> = {
   jobs: { ...away, title: "Jobs", state: "are late", stops: false, alert: "CountersignJobsLate" },
   messages: { ...away, title: "Sending to Slack", state: "is late", stops: false, alert: "CountersignMessagesLate" },
   systems: {
-    // What stops is what needs them, and each of their refusals says so.
+    // Only the commands that need such a system fail, and their refusals say so.
     ...{ ...away, title: "Outside systems", state: "do not all answer", stops: false, unready: false },
     alert: "CountersignSystemAway",
   },
   queue: {
-    // Without it all is done from the store, and no replica may be taken out for it.
+    // Without the queue, jobs run from the store, so no replica may be taken out of service.
     ...{ ...away, title: "The queue between replicas", stops: false, unready: false },
     alert: "CountersignJobsLate",
   },
 };
 
-/** Where the runbook stands. */
+/** Returns the link to the component's runbook. */
 export const runbookOf = (kind: PartKind): string => `docs/operate/alerts.md#${partList[kind].alert.toLowerCase()}`;
 
-/** Why each change is refused now, whatever it is, by the part that is to blame. */
+/** For each component, a check that returns why it blocks all changes, or null. */
 export type Refusing = Readonly<
   Record<Extract<PartKind, "record" | "checkpoints" | "clock" | "store" | "restart">, () => Refusal | null>
 >;
 
-/** The reason that a person is told. */
+/** Returns the first refusal, which is the one that people see. */
 export function firstRefusal(refusing: Refusing): Refusal | null {
   for (const refusal of Object.values(refusing)) {
     const why = refusal();

@@ -1,4 +1,4 @@
-// Who somebody is: a Slack account, the human behind it, and how sure we are.
+// Types for a person: their Slack account, their linked sign-in, their groups and their assurance level.
 
 import type { DelegationId, GroupName, HumanId } from "./ids.ts";
 import { asHumanId } from "./ids.ts";
@@ -17,16 +17,14 @@ export interface Subject {
   readonly subject: string;
 }
 
-/** `https://id.example.com#1a2b`, as the configuration names somebody by their sign-in; null for anything else. */
+/** Parses `https://id.example.com#1a2b`, the configuration's name for a sign-in. Returns null for anything else. */
 export function subjectIn(text: string): Subject | null {
   const [issuer = "", ...rest] = text.split("#");
   const subject = rest.join("#");
   return issuer.startsWith("https://") && subject !== "" ? { issuer, subject } : null;
 }
 
-/**
- * What the company's IdP said of a person at their last sign-in. Stored so, and nothing else of it: no token is kept.
- */
+/** The data from a person's last sign-in at the company's IdP. Nothing else is stored, and no token. */
 export interface Link extends Subject {
   /** Only the claims that the configuration maps to names in clusters and other systems. */
   readonly claims: Readonly<Record<string, string>>;
@@ -54,38 +52,44 @@ export interface Person {
   readonly zone: string;
   readonly groups: readonly GroupName[];
   /**
-   * Those of `groups` that are known too weakly for the top tiers: by Slack's own user groups, which Slack's admins edit.
+   * The subset of `groups` that is known too weakly for the top tiers: only from Slack user groups, which Slack's
+   * admins can edit.
    */
   readonly weakGroups?: readonly GroupName[];
-  /** Not in `groups`: by a sign-in alone that is too old. They give nothing; a denial may still go by them. */
+  /**
+   * Groups that only an outdated sign-in confirms. They are not in `groups` and give no rights, but still allow a
+   * denial.
+   */
   readonly lapsedGroups?: readonly GroupName[];
   /**
-   * Groups of the IdP in which the person may be or not, while they have not signed in or did too long ago: what restricts takes
-   * them for members.
+   * IdP groups whose membership is unknown, because the sign-in is missing or outdated. Restricting rules treat the
+   * person as a member.
    */
   readonly unknownGroups?: readonly GroupName[];
-  /** Names of the on-call schedules that the person is on shift of now; absent where nobody has looked. */
+  /** The schedules for which the person is on call. Absent if that was not looked up. */
   readonly onCall?: readonly string[];
-  /** Schedules of which that is not known now, since their keepers do not answer. */
+  /** Schedules for which that is unknown, because their providers do not answer. */
   readonly unknownSchedules?: readonly string[];
-  /** What others lent them for a while, for countersigning only; absent when nothing is. */
+  /** Groups that others have delegated to them, for approving only. Absent if there are none. */
   readonly lent?: readonly Loan[];
   /** Absent while the person has not signed in. */
   readonly link?: Link;
-  /** The groups of `link`, and what else of it stands for groups, are too old to count for anything. */
+  /** The groups of `link`, and any claims that stand for groups, are too old to count. */
   readonly isLapsed?: boolean;
   /**
-   * Other ids that this human is or was known by: of accounts and subjects that were ever linked to one another. A link that has
-   * ended gives nothing, but whoever asked under one of these still does not countersign under another.
+   * Other ids of this human, from accounts and subjects that were ever linked to one another. An ended link gives no
+   * rights, but a person who requested under one id still can't approve under another.
    */
   readonly alsoKnownAs?: readonly HumanId[];
-  /** What an account of the configuration is called in every cluster. It writes only in a step that it takes for a person. */
+  /**
+   * For a configured account: its user and groups in every cluster. It writes only in a step that it runs for a person.
+   */
   readonly runsAs?: { readonly user: string; readonly groups: readonly string[]; readonly isStep?: true };
   /** The agent that asks with this person's token; absent where they ask themselves. */
   readonly agent?: Agent;
 }
 
-/** What of a person a record keeps. */
+/** The fields of a person that records store. */
 export interface PersonRef {
   readonly human: HumanId;
   readonly userId: string;
@@ -99,7 +103,7 @@ export function humanOf(account: SlackAccount, subject: Subject | null): HumanId
   return asHumanId(`slack:${account.enterpriseId ?? account.teamId}/${account.userId}`);
 }
 
-/** Whether an id that stands in a record is this human's, under whichever account it was written. */
+/** Whether a stored id belongs to this person, under any of their accounts. */
 export function isHuman(person: Pick<Person, "human" | "alsoKnownAs">, human: HumanId): boolean {
   return person.human === human || person.alsoKnownAs?.includes(human) === true;
 }
@@ -108,25 +112,25 @@ export function refOf(person: Person): PersonRef {
   return { human: person.human, userId: person.account.userId, name: person.name, ...agentIn(person) };
 }
 
-/** To be spread into whatever else stands for the same asker. */
+/** Returns the `agent` field, to spread into another object that stands for the same requester. */
 export function agentIn({ agent }: { readonly agent?: Agent }): { readonly agent?: Agent } {
   return agent === undefined ? {} : { agent };
 }
 
-/** What one delegation gives its delegate now: the delegator's rights as they are now, never as they were. */
+/** The rights that one delegation gives its delegate. They always follow the delegator's current rights. */
 export interface Loan {
   readonly delegation: DelegationId;
-  /** Whose right it is: whatever they ask for or wrote, their delegate cannot countersign by it. */
+  /** The delegator. The delegate can't use the loan to approve anything that the delegator requested or wrote. */
   readonly by: PersonRef;
   /** Other ids of theirs (`Person.alsoKnownAs`), under which they may have asked or voted before. Absent: none. */
   readonly alsoKnownAs?: readonly HumanId[];
-  /** How surely the delegator is known now. */
+  /** The delegator's current assurance level. */
   readonly assurance: Assurance;
   /** Those of the lent groups that the delegator is in now, directly. */
   readonly groups: readonly GroupName[];
-  /** Those of `groups` that the delegator is known to be in too weakly for the top tiers. */
+  /** The subset of `groups` whose membership is known too weakly for the top tiers. */
   readonly weakGroups: readonly GroupName[];
-  /** Not in `groups`: lent ones that only a too old sign-in says the delegator is in. By these one may still deny. */
+  /** Lent groups that only an outdated sign-in confirms. They are not in `groups`, but still allow a denial. */
   readonly lapsedGroups?: readonly GroupName[];
   readonly until: number;
 }

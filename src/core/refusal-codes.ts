@@ -1,4 +1,4 @@
-// Every refusal code and what it means to the person; `docs/reference/refusals.md` is generated from here.
+// Lists every refusal code with its meaning. `docs/reference/refusals.md` is generated from it.
 
 export const refusalCodes = {
   // Reading what was typed

@@ -1,4 +1,4 @@
-// A refusal: an expected "no" for a person, as a value; faults are thrown instead.
+// Defines `Refusal`, the value for an expected "no" to a person. Faults are thrown instead.
 import { channel } from "node:diagnostics_channel";
 import type { RefusalCode } from "./refusal-codes.ts";
 
@@ -12,13 +12,13 @@ export interface Refusal {
   readonly code: RefusalCode;
   readonly message: string;
   readonly hint: string;
-  /** Only somebody else can mend it, such as the bot's admin: to sign in does not help whoever reads it. */
+  /** Only somebody else, such as the bot's admin, can fix it. Signing in does not help. */
   readonly byOthers?: true;
   /** For `not-a-member`: the account is deactivated or does not exist, so no message reaches it. */
   readonly isDeactivated?: true;
   /** Choices that would be right, e.g. the targets that match: a surface may show them as a menu. */
   readonly choices?: readonly Choice[];
-  /** Ways to mend the typed command, for who does not have its text: parameter → other value, or null to leave it out. */
+  /** Ways to fix the typed command, for code that lacks its text: parameter → new value, or null to leave it out. */
   readonly instead?: readonly Readonly<Record<string, string | null>>[];
   readonly wrongFlag?: WrongFlag;
   /** For `field-conflict`: each field, and the manager that owns it. */
@@ -30,7 +30,7 @@ export interface Refusal {
 export interface WrongFlag {
   readonly verb: string;
   readonly typed: string;
-  /** "" where it is to be left out; null where nothing is known that it could mean. */
+  /** "" if it should be left out. null if no correction is known. */
   readonly meant: string | null;
 }
 
@@ -63,12 +63,12 @@ export function refuse(code: RefusalCode, message: string, hint: string, choices
   return refusal;
 }
 
-/** Dispatch ends the hint with the typed command, once for each of these ways. */
+/** Attaches fixes to a refusal. Dispatch ends the hint with the corrected command, once for each fix. */
 export function mendedBy(ways: NonNullable<Refusal["instead"]>, refusal: Refusal): Refusal {
   return { ...refusal, instead: ways };
 }
 
-/** Whoever reads along: the tests hold the words of every refusal that they reach. */
+/** Tests subscribe to this to check the text of every refusal that they reach. */
 const refused = channel("countersign:refusal");
 
 export function isRefusal(value: unknown): value is Refusal {

@@ -1,4 +1,4 @@
-// What a store that takes nothing means for people: the same cause in an answer, in `/readyz` and in the log.
+// Builds the refusal for an unavailable database, with the same cause for answers, `/readyz` and the log.
 import { StoreUnavailable } from "./ports/store.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 
@@ -10,7 +10,7 @@ export function storeAway(error: unknown): Refusal {
   );
 }
 
-/** What failed first: the rest only came after it. */
+/** Returns the root cause. The other errors only followed from it. */
 function causeOf(error: unknown): string {
   if (!(error instanceof Error)) return "it does not say why";
   return error.cause instanceof StoreUnavailable ? causeOf(error.cause) : error.message;

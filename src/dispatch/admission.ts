@@ -1,4 +1,4 @@
-// A cluster asks whether a write is part of an approved plan that is running now.
+// Answers a cluster's admission webhook: checks that a write belongs to an approved plan that is running.
 
 import { isDeepStrictEqual } from "node:util";
 import { parseRequestId } from "../core/ids.ts";
@@ -23,7 +23,7 @@ import { stopPrefix, syncOf } from "./syncs/started.ts";
 
 export interface Admission {
   readonly cluster: string;
-  /** What the caller's extra names. */
+  /** The claim in the caller's `extra` user info. */
   readonly claim: string;
   readonly operation: string;
   readonly group: string;
@@ -56,7 +56,7 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   });
 }
 
-/** By the audit log, and not by the request's own word. */
+/** Checks the audit log, and does not trust the stored request. */
 async function isApprovedDigest({ audit }: Store, { id, plan }: Request): Promise<boolean> {
   const records = await audit.list({ request: id, codes: ["request.approved", "breakglass.used"], limit: 100 });
   return records.some(({ digest, outcome }) => outcome === "ok" && digest === plan.digest);

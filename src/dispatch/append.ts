@@ -1,11 +1,14 @@
-// An audit record and its line for the audit channel, in one transaction.
+// Appends an audit record and queues its line for the audit channel, in one transaction.
 
 import type { Tx } from "../core/ports/store.ts";
 import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
 import { redactJson } from "../core/secrets/secrets.ts";
 import { auditLine } from "./render/audit-line.ts";
 
-/** The record is the truth, the post its copy; neither holds what has the shape of a secret. Lines of one request form a thread under the first of them. */
+/**
+ * The record is authoritative and the post is a copy. Secrets are redacted from both. The lines of one request form a
+ * thread under the first.
+ */
 export async function append(tx: Tx, event: AuditEvent, auditChannel: string): Promise<AuditRecord> {
   const record = await tx.audit.append({ ...event, details: redactJson(event.details) });
   const root = event.request === null ? null : `audit:${event.request}`;

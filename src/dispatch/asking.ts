@@ -1,4 +1,4 @@
-// Who asks a command, where and how, as verbs are told it.
+// Builds the `CommandContext` that tells a verb who sent a command, where and how.
 
 import type { Person } from "../core/person.ts";
 import type { Channel } from "../core/ports/people.ts";

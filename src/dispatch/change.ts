@@ -1,4 +1,4 @@
-// A command that changes something: it is planned, decided, and becomes a request or a dry run.
+// Handles a command that changes something: plans it, asks the policy, and creates a request or a dry run.
 
 import { frozenBy } from "../approvals/freezes/set-freezes.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
@@ -84,7 +84,7 @@ export async function change(handling: Handling, understood: Understood): Promis
     const said = deniedCommand(handling, understood, decision, plan.title);
     return recordedRefusal(handling, parsed, where, said, question);
   }
-  // A button's value can be anybody's who holds the bot's token: what nobody countersigns is typed, not pressed.
+  // Anybody with the bot's token can forge a button's value, so a change that needs no approval must be typed.
   if (decision.kind === "allow" && input.origin.surface === "button") {
     const typed = commandText(invoked.action, invoked.invocation.args);
     const pressed = refuse(
@@ -147,7 +147,7 @@ function notProposedTwice({ id, requester }: Request): Refusal {
   );
 }
 
-/** Halts, freezes and the policy are what holds agents. */
+/** Agents are restrained by halts, freezes and the policy, so they must not change those. */
 function notForAgents(verb: string): Refusal {
   return refuse(
     "not-for-agents",
@@ -156,7 +156,7 @@ function notForAgents(verb: string): Refusal {
   );
 }
 
-/** What somebody may not do they are shown by a dry run only where they may look: it shows what `diff` would. */
+/** A dry run shows what `diff` would, so a denied person sees it only where they may run `diff`. */
 function mayLook(policy: Policy, question: Question): boolean {
   return decidePolicy(policy, asDiff(question)).kind === "allow";
 }

@@ -1,4 +1,4 @@
-// Refuses what holds a credential, and reports who sent which kind of it. The text itself is never recorded.
+// Refuses input that holds a credential, and records who sent which kind. The text itself is never recorded.
 
 import type { Person } from "../core/person.ts";
 import type { CommandInput, Origin, Reply } from "../core/ports/surface.ts";

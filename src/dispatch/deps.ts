@@ -1,4 +1,4 @@
-// What dispatch is made of: the ports it works through, handed in by main.
+// The dependencies that dispatch needs, supplied at start-up.
 
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import type { RandomBytes } from "../core/ids.ts";
@@ -42,71 +42,71 @@ export interface Deps {
   readonly manifests: Manifests;
   readonly people: People;
   readonly identity: Identity;
-  /** How the bot's own parts are. */
+  /** The health of the bot's own components. */
   readonly health: Health;
   readonly onCall: OnCall;
   readonly systems: Systems;
   readonly rooms: Rooms;
-  /** As it was accepted when the bot started. */
+  /** The configuration as it was accepted when the bot started. */
   readonly config: Config;
-  /** As it is accepted now: what can be granted, and for how long groups are lent, follows an accepted change at once. */
+  /** Returns the configuration sections that follow an accepted change at once, such as access roles and limits. */
   readonly inForce: () => Pick<
     Config,
     "access" | "limits" | "accounts" | "reports" | "runbooks" | "schedules" | "incidents" | "agents"
   >;
-  /** The policy in force now; the file may already hold another one that nobody has countersigned. */
+  /** Returns the policy in force. The file may already hold another one that nobody has approved. */
   readonly policy: () => Policy;
-  /** The freezes that people set, and as of when. */
+  /** Returns the freezes that people set, and when they were read. */
   readonly freezesNow: FreezesNow;
   readonly policyFile: PolicyFile;
   readonly verbs: Verbs;
   readonly features: readonly Feature[];
   readonly audit: AuditView;
-  /** What a linked person is called in a cluster; null while they have not signed in, and so nothing is granted to them. */
+  /** Returns a person's names in a cluster. Null until they sign in, so nothing is granted to them before. */
   readonly clusterNamesOf: (person: Person, cluster: string) => ClusterNames | null;
-  /** Systems beside Kubernetes in which people are made members for a time. */
+  /** Systems besides Kubernetes in which people get temporary memberships. */
   readonly accessTargets: AccessTargets;
   /** Changes in outside systems, besides memberships. */
   readonly effects: Effects;
   /** The approval service's callers and keys. Absent where nothing can call it. */
   readonly statements?: Statements;
-  /** More that ends by itself, for `temp`. */
+  /** More providers of things that end by themselves, for `temp`. */
   readonly temporary?: readonly (() => Promise<readonly TemporaryThing[]>)[];
   /** Channel ids, resolved from the config's names at start. */
   readonly channels: { readonly approvals: string; readonly audit: string };
-  /** A channel of the configuration, by its name or id, as an id; refuses when the bot does not see it. */
+  /** Resolves a configured channel's name or id to its id. Refuses if the bot can't see the channel. */
   readonly channelId: (nameOrId: string) => Promise<string | Refusal>;
   readonly linkTo: LinkTo;
-  /** Names this process; another start has another name. */
+  /** The name of this process. It changes with every start. */
   readonly runner: string;
-  /** Why nothing may be changed now (the log cannot be continued, the clock is wrong), or null. */
+  /** Returns why changes are blocked (broken audit log, wrong clock), or null. */
   readonly sealedBecause: () => Refusal | null;
-  /** Why nothing can be recorded now, or null: that alone keeps access from ending. */
+  /** Returns why nothing can be recorded, or null. Only this keeps access from ending. */
   readonly recordSealedBecause: () => Refusal | null;
-  /** A setting was changed by a request: whoever keeps a copy of it reads it again before this resolves. */
+  /** Called after a request changed a setting. Cached copies are reloaded before it resolves. */
   readonly settingChanged: (setting: PlannedSetting) => Promise<void>;
-  /** A job or outbox row was written: whoever runs them should look. */
+  /** Wakes the workers after a job or an outbox row was written. */
   readonly nudge: () => void;
   /** Absent where nobody collects traces. */
   readonly spans?: Spans;
-  /** Absent where no sign-in is configured: then nobody can approve what takes a fresh one. */
+  /** Absent where no sign-in is configured. Then nobody can approve what needs a fresh sign-in. */
   readonly offerStepUp?: StepUpOffer;
 }
 
-/** A vote that is right in everything but the fresh sign-in that it takes. */
+/** A vote that is valid except that it needs a fresh sign-in. */
 export interface StepUpAsked {
   readonly voter: Person;
-  /** As it was when the vote was refused: the sign-in is bound to its id, version and digest. */
+  /** The request when the vote was refused. The sign-in is bound to its id, version and digest. */
   readonly request: Request;
-  /** To be handed to `vote` again, unchanged, with the proof of the sign-in; its form's token is good for half an hour. */
+  /** Pass this to `vote` again, unchanged, with the proof of the sign-in. Its form token lasts half an hour. */
   readonly input: VoteInput;
   /** What the sign-in must show for this vote; null where no rule says how fresh or strong. */
   readonly demands: StepUp | null;
 }
 
 /**
- * Offers the sign-in to the voter, by a message with the link to it. Nothing is voted by that: the vote is the call of `vote`
- * with the proof, once, which checks everything anew. Asking twice offers twice, and at most one of the two becomes a vote.
+ * Builds a message that links the voter to the sign-in. This casts no vote: `vote` is called once with the proof, and
+ * checks everything again. Calling this twice makes two offers, and at most one becomes a vote.
  */
 export type StepUpOffer = (asked: StepUpAsked) => Promise<Message | Refusal>;
 

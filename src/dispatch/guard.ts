@@ -1,10 +1,10 @@
-// Where faults end, so that no surface ever gets one.
+// Catches thrown errors, logs them with an id and returns a refusal, so that no surface receives an exception.
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { storeAway } from "../core/store-away.ts";
 import type { Deps } from "./deps.ts";
 
-/** What a person reads after a fault: the id finds it in the log, and nothing of the fault itself is told. */
+/** The refusal for a fault. The id finds it in the log; no detail of the fault is shown. */
 function internalRefusal(faultId: string): Refusal {
   return refuse(
     "internal",
@@ -13,7 +13,7 @@ function internalRefusal(faultId: string): Refusal {
   );
 }
 
-/** Faults end here: logged once with an id, told by the id. */
+/** Runs the work, and turns a fault into a refusal. The fault is logged once. */
 export async function guard<T>(deps: Deps, work: () => Promise<T>): Promise<T | Refusal> {
   try {
     return await work();

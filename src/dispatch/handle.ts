@@ -1,4 +1,4 @@
-// One command from its text to its answer: who is it, what is meant, may they, then read or ask.
+// Handles one command from text to reply: identifies the sender, parses, checks, then reads or requests a change.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Person } from "../core/person.ts";
@@ -31,7 +31,7 @@ import { deniedCommand, readAs } from "./read.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
 import { invokeTyped } from "./rollback-way.ts";
 
-/** `parsed` is the text already taken apart, where the caller had to look at it. */
+/** Pass `parsed` if the caller has already parsed the text. */
 export async function handle(
   handling: Handling,
   input: CommandInput,
@@ -43,7 +43,7 @@ export async function handle(
 async function replyTo(handling: Handling, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {
   const { deps } = handling;
   const { origin } = typed;
-  // First of all, and by what Slack itself says: a guest's refusals are records too, and must not be free.
+  // The rate limit comes first and uses Slack's user id: a guest's refusals write audit records too.
   const limited = await handling.commandRate.take(origin.account.userId);
   if (limited !== null) return refusal(limited);
   const { input, parsed } = await respelled(deps, typed, asTyped);
@@ -54,7 +54,7 @@ async function replyTo(handling: Handling, typed: CommandInput, asTyped: Parsed 
     const clean = despiteCredential(command, input);
     return clean === null ? refused : replyTo(handling, clean, parse(clean.text, deps.verbs));
   }
-  // Only now may the text be repeated: it holds no credential. A form keeps what was entered, and is mended there.
+  // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const reply = await replyToWords(handling, input, parsed);
   if (reply.kind !== "refusal" || origin.surface === "form" || input.document !== null) return reply;
   return refusal(withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, reply.refusal));
@@ -70,7 +70,7 @@ async function replyToWords(handling: Handling, input: CommandInput, parsed: Par
   return replyAs(handling, input, { parsed, person });
 }
 
-/** The same for an account or an agent, which are nobody in Slack. */
+/** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
 export async function replyAs(
   handling: Handling,
   input: CommandInput,
@@ -115,7 +115,7 @@ export async function replyAs(
   }
 }
 
-/** Words that depend on when and where they are said are made to say it themselves, before anything is made of them. */
+/** Makes arguments that depend on the current time or scope explicit, before anything uses them. */
 export function settle(parsed: Parsed, { person, requestedAt }: Asking): Parsed | Refusal {
   const { action, typed, cluster, namespace } = parsed;
   const settled = action.settle?.(typed, { now: requestedAt, zone: person.zone, cluster, namespace }) ?? typed;
@@ -171,7 +171,7 @@ async function own(handling: Handling, understood: Understood): Promise<Reply> {
   if (isRefusal(asks)) return recordedRefusal(handling, parsed, where, asks);
   if (asks !== null) return { kind: "form", form: { verb: action.name, ...asks } };
   const { deliveryKey } = input.origin;
-  // Apart from the effect, which has transactions of its own: who dies in between has done nothing, and was told nothing.
+  // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
   if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
   const done = await action.run?.(only(ports, action.needs), invoked.args, asking);
   if (done === undefined) throw new Error(`${action.name} does nothing`);

@@ -17,10 +17,10 @@ import type { Parsed } from "./parse/parsed.ts";
 import type { PlaceContext } from "./parse/target-query.ts";
 import type { PersonRate } from "./rate.ts";
 
-/** What a verb is handed that this person asks for: the clusters are the person's, so no verb could act as anybody else. */
+/** Returns a verb's ports for one person. The clusters act as that person, so no verb can act as anybody else. */
 export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" | "shows">) => Ports;
 
-/** The results that this process watches, and how to end it. */
+/** The requests that this process watches, and how to stop each watch. */
 export type Watchers = Map<RequestId, { readonly abort: AbortController; readonly ended: Promise<void> }>;
 
 export interface Executing {
@@ -29,23 +29,25 @@ export interface Executing {
   readonly watchers: Watchers;
 }
 
-/** An execution with its requester as they are now, and the clusters as that person, with the verb's role, sees them. */
+/**
+ * An execution with its requester's current identity, and the clusters as that person sees them with the verb's role.
+ */
 export interface Acting extends Executing {
-  /** A refusal when nobody knows the person any more, where clusters know the bot alone: then nothing is planned again. */
+  /** A refusal if the person is no longer known and clusters see only the bot. Nothing is replanned then. */
   readonly requester: Person | Refusal;
   readonly clusters: Clusters;
 }
 
 export type Carried =
   | { readonly kind: "all-written" }
-  /** Ended with what is known; whatever came before this change is written. */
+  /** Stopped at a change. All earlier changes are written. */
   | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly says: string }
-  /** The runner stops: what was not begun yet is another's to do. */
+  /** The runner is shutting down. Another one must do the remaining changes. */
   | { readonly kind: "left" }
   /** Another runner holds the request: nothing more is done or recorded here. */
   | { readonly kind: "lost"; readonly says: string };
 
-/** What ends an execution before all is written, wherever in it. */
+/** An outcome that ends an execution before everything is written. */
 export type CutShort = Extract<Carried, { readonly kind: "stopped" | "lost" }>;
 
 export interface One<C extends PlannedChange> {
@@ -65,7 +67,7 @@ export interface Handling extends Executing {
 export interface Understood {
   readonly input: CommandInput;
   readonly person: Person;
-  /** As this person may use them. */
+  /** The ports, limited to what this person may use. */
   readonly ports: Ports;
   readonly parsed: Parsed;
   readonly invoked: Invoked;

@@ -1,9 +1,9 @@
-// While a new version is rolled out, replicas of two versions share one store: each takes only what it knows.
+// Checks that this replica's version knows a request's verb, since two versions share the store during an upgrade.
 import type { Request } from "../core/records/request.ts";
 import type { Deps } from "./deps.ts";
 import { verbOf } from "./hooks.ts";
 
-/** What a newer version planned is that version's to carry out; null where this one knows it. */
+/** Returns why the request must wait for another version, or null if this one can run it. */
 export function notKnownHere(deps: Pick<Deps, "verbs" | "features">, { invocation, plan }: Request): string | null {
   const action = verbOf(deps, invocation.verb);
   if (action !== undefined && plan.schema <= (action.schema ?? 1)) return null;

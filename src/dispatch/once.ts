@@ -1,12 +1,12 @@
-// One delivery of Slack, one effect: whatever repeats it, at whichever replica, and after a restart.
+// Makes a Slack delivery take effect only once, across retries, replicas and restarts.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 
-/** Longer than Slack repeats a delivery (an hourly try for a day, at the most), and than a signature of Slack's counts. */
+/** Longer than Slack retries a delivery (hourly for a day at most), and longer than a Slack signature is valid. */
 const deliveryKeptMs = 25 * 3_600_000;
 
-/** In the transaction of the effect. False: it was taken before. */
+/** Call this in the transaction of the effect. Returns false if the delivery was seen before. */
 export function isFirst(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<boolean> {
   return tx.seen.mark(deliveryKey, clock.now() + deliveryKeptMs);
 }

@@ -1,4 +1,4 @@
-// `can-i` about one object: the command is planned, so the answer is the one that the command would get.
+// Plans a command for `can-i` about one object, so that the answer matches what the command would get.
 
 import { newRequestId } from "../core/ids.ts";
 import { exactName } from "../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// Buttons other than votes: each stands for a command, and is authorised as if the person had typed it.
+// Handles buttons other than votes. Each stands for a command, and is authorised as if the person had typed it.
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surface.ts";
@@ -54,7 +54,7 @@ export async function press(
   };
 }
 
-/** A look-alike's buttons take nothing back; the Home has no message, and is the bot's own. */
+/** Buttons on a forged card must not cancel or withdraw anything. App Home has no message, and is the bot's own. */
 async function isFromUs({ deps }: Handling, id: RequestId, card: CardOrigin): Promise<boolean> {
   if (card.ts === "") return true;
   const request = await deps.store.requests.get(id);

@@ -1,4 +1,4 @@
-// How much one person may ask at once: a flood of one must not starve the others.
+// Limits each person's calls per minute, so that one person can't starve the others.
 import { RateLimiterMemory, RateLimiterRes } from "rate-limiter-flexible";
 import { type Refusal, refuse } from "../core/refusal.ts";
 

@@ -1,4 +1,4 @@
-// A command that only reads: the policy is asked about what it looks at, then it is answered.
+// Handles a read-only command: asks the policy about what it reads, then answers.
 
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { fullName } from "../core/kube/kube.ts";
@@ -37,7 +37,7 @@ export async function readAs(handling: Handling, understood: Reading): Promise<M
   return answer;
 }
 
-/** null: its targets and flags say it. */
+/** Returns what the verb reads, or null if its targets and flags already say that. */
 async function lookedAt({ ports, invoked }: Reading): Promise<readonly (Target | SystemPlace)[] | null | Refusal> {
   const { action, args } = invoked;
   return (await action.looksAt?.(only(ports, action.needs), args)) ?? null;

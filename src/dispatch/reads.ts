@@ -1,10 +1,10 @@
-// Reads are recorded too, in batches, and never wait for the disk.
+// Records reads in the audit log in batches, so that no read waits for the disk.
 import { append } from "./append.ts";
 import type { Deps } from "./deps.ts";
 import type { ReadLog, ReadNote } from "./handling.ts";
 import { plainEvent } from "./record.ts";
 
-/** So many reads make a record at once; fewer wait for the timer. */
+/** A batch of this size is written at once. Smaller ones wait for the timer. */
 const full = 200;
 
 /** What a kill loses is at most one batch of reads: no change depends on them. */

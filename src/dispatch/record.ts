@@ -1,4 +1,4 @@
-// Audit events as dispatch writes them.
+// Builds the audit events that dispatch writes.
 
 import type { JsonObject } from "../core/json/json.ts";
 import { agentIn, type Person } from "../core/person.ts";

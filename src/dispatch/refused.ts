@@ -1,4 +1,4 @@
-// A refused command: its answer, and its audit record.
+// Builds the reply to a refused command, and records the refusal in the audit log.
 import { recordedQuestion } from "../approvals/simulate/recorded-question.ts";
 import type { Person } from "../core/person.ts";
 import type { Question } from "../core/policy/policy.ts";
@@ -22,7 +22,7 @@ interface Refused {
   readonly input: CommandInput;
 }
 
-/** Refused attempts are events, but for refused reads of people: those are noted with the other reads. */
+/** Each refusal gets its own audit record, except a person's refused read, which is batched with the other reads. */
 export async function recordedRefusal(
   handling: Handling,
   parsed: Parsed,

@@ -1,4 +1,5 @@
-// A typed `rollback` goes through the workload's owner where that works. The request is then one of the owner's verb, with that verb's rights.
+// Routes a typed `rollback` through the workload's owner (Helm, GitOps, Argo Rollouts) where that works.
+// The request then uses the owner's verb, with that verb's rights.
 
 import { placesOfChange } from "../changes/object-places.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";

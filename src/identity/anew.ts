@@ -1,7 +1,7 @@
-// What to do in Slack when a sign-in is over, by what it was for.
+// Hints on what to do in Slack after a sign-in has ended, by the sign-in's purpose.
 import type { SignInPurpose } from "../core/records/sign-in.ts";
 
-/** How to come by another link. */
+/** Says how to get a new link. */
 export function anewWords(purpose: SignInPurpose): string {
   switch (purpose.kind) {
     case "link":
@@ -13,7 +13,7 @@ export function anewWords(purpose: SignInPurpose): string {
   }
 }
 
-/** Where to see what came of a finished one. */
+/** Says where to see the result of a finished sign-in. */
 export function doneWords(purpose: SignInPurpose): string {
   switch (purpose.kind) {
     case "link":

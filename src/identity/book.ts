@@ -1,11 +1,12 @@
-// Every link there is or was, in memory: who an account is must be known at once, and while the disk is gone too.
+// An in-memory copy of all account links, current and ended.
+// An account's identity must be known at once, even while the disk is unavailable.
 import type { HumanId } from "../core/ids.ts";
 import { humanOf, type SlackAccount, type Subject } from "../core/person.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 
 /**
- * A copy of the store's links: whoever commits a change to one calls `keep` right after, before anything else is awaited. What
- * another replica commits is kept once it is seen, a second or two later.
+ * A copy of the store's links. After committing a change to one, call `keep` before awaiting anything else. Another
+ * replica's commits arrive a second or two later.
  */
 export interface LinkBook {
   /** The one of the configured provider that has not ended, or null. */
@@ -17,11 +18,11 @@ export interface LinkBook {
   inGroups(idpGroups: readonly string[]): readonly SlackAccount[];
   /** Every id of accounts and subjects that were ever linked to this account, over any number of links; its own among them. */
   idsOf(account: SlackAccount): readonly HumanId[];
-  /** A link as it is committed; one that is known in a later revision stays as it is known. */
+  /** Stores a committed link, unless a later revision of it is already known. */
   keep(link: AccountLink): void;
 }
 
-/** Links to another issuer than this give nothing; null: no provider is configured, and none gives anything. */
+/** Links to another issuer give no rights. null: no provider is configured, so no link gives any. */
 export function makeLinkBook(links: readonly AccountLink[], issuer: string | null): LinkBook {
   const byId = new Map(links.map((link) => [link.id, link]));
   const active = { accounts: new Map<string, AccountLink>(), subjects: new Map<string, AccountLink>() };
@@ -54,7 +55,7 @@ export function makeLinkBook(links: readonly AccountLink[], issuer: string | nul
         .map(({ account }) => account),
     idsOf: (account) => {
       const found = new Set([humanOf(account, null)]);
-      // What is added while looking is looked at too.
+      // The loop also visits the entries that it adds.
       for (const id of found) for (const other of joined.get(id) ?? []) found.add(other);
       return [...found];
     },

@@ -1,4 +1,4 @@
-// Whether a proven account and a proven subject may be linked, and what that does to links that are there.
+// Decides whether a Slack account and a signed-in subject may be linked, and which existing links end.
 import type { Link, SlackAccount } from "../core/person.ts";
 import type { Authentication } from "../core/ports/identity-provider.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
@@ -13,7 +13,7 @@ export interface LinkFacts {
   readonly ofAccount: AccountLink | null;
   /** The subject's link that has not ended. */
   readonly ofSubject: AccountLink | null;
-  /** The account's link to another provider than the configured one: it counts for nothing and gives way. */
+  /** The account's link to a provider other than the configured one. It gives no rights and is replaced. */
   readonly outdated: AccountLink | null;
   /** Whether the account of `ofSubject` is a full, active member now; "unknown" when Slack does not say. */
   readonly otherAccount: "active" | "gone" | "unknown";
@@ -65,7 +65,7 @@ export function ended(link: AccountLink, now: number): AccountLink {
   return { ...link, endedAt: now, revision: link.revision + 1 };
 }
 
-/** A later sign-in of the same subject: since when they are linked, and the last step-up, stay. */
+/** Updates a link after a later sign-in of the same subject. It keeps `linkedAt` and the last step-up. */
 export function refreshed(before: AccountLink, now: Link): AccountLink {
   const { linkedAt, steppedUpAt } = before.link;
   return { ...before, link: { ...now, linkedAt, steppedUpAt }, revision: before.revision + 1 };

@@ -1,4 +1,4 @@
-// Which groups somebody is in, from where, and what of that is too weak for the top tiers or too old for anything.
+// Computes a person's groups, where each comes from, and which are weakly known or outdated.
 
 import type { GroupName } from "../core/ids.ts";
 import type { Assurance, Link } from "../core/person.ts";
@@ -36,8 +36,8 @@ export function membership(facts: MembershipFacts): readonly { readonly group: G
 }
 
 /**
- * Groups in which the person may be, for all that is known: those of the provider, while they have not signed in or did too long
- * ago. Not to know them must set nobody free of what restricts.
+ * Returns the provider's groups that the person may be in while their sign-in is missing or outdated. Not knowing them
+ * must not free anybody from a restriction.
  */
 export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
   const { groups, link } = facts;
@@ -47,7 +47,7 @@ export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
   return groupsAbove(groups, told).filter((name) => !known.has(name));
 }
 
-/** The same with where each comes from, in words; `provider` is its title. */
+/** Like `membership`, with the sources of each group as text. `provider` is the provider's title. */
 export function membershipWords(facts: MembershipFacts, provider: string): readonly GroupStanding[] {
   const mine = membership(facts);
   const isMine = (name: GroupName) => mine.some(({ group }) => group === name);
@@ -73,7 +73,7 @@ function idpGroupsOf({ idpGroups }: GroupConfig, link: Link | null): readonly st
   return link === null ? [] : (idpGroups ?? []).filter((one) => link.groups.includes(one));
 }
 
-/** A sign-in of the future, after a clock was set back, is too old as well: nothing is known of its age. */
+/** A sign-in dated in the future, after a clock was set back, is stale too, because its age is unknown. */
 export function isStale({
   link,
   now,
@@ -82,7 +82,7 @@ export function isStale({
   return link !== null && (now - link.seenAt >= groupMaxAgeMs || link.seenAt > now);
 }
 
-/** One sentence with what to type, when the provider was heard too long ago; null otherwise. */
+/** Returns a sentence with the command to type if the sign-in is outdated. Otherwise null. */
 export function tooOldWords(facts: MembershipFacts, provider: string): string | null {
   if (facts.link === null || !isStale(facts)) return null;
   return `Your groups from ${provider} have expired: they are ${ageWords(facts.now - facts.link.seenAt)} old, and the limit is ${ageWords(facts.groupMaxAgeMs)}. To renew them, type \`/ops login\``;

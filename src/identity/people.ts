@@ -1,4 +1,4 @@
-// Slack's directory with links laid over it: the human behind an account, how sure we are, and all their groups.
+// Combines Slack's directory with sign-in links to get a person's identity, assurance level and groups.
 
 import type { GroupName } from "../core/ids.ts";
 import { humanOf, type Person, refOf } from "../core/person.ts";
@@ -10,10 +10,10 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { LinkBook } from "./book.ts";
 import { assuranceOf, isStale, membership, type Standing, unknownGroups } from "./membership.ts";
 
-/** A directory that also answers at once from what it keeps. */
+/** A directory that can also answer at once from its cache. */
 export interface KnowingPeople extends People {
   known(userId: string): Person | Refusal | null;
-  /** Several at once, for lists of people, where the directory has a cheaper way than to look at each anew. */
+  /** Looks up several people at once, if the directory has a cheaper way than one by one. */
   several?(userIds: readonly string[]): Promise<readonly (Person | Refusal)[]>;
 }
 
@@ -26,7 +26,10 @@ export interface Overlay {
   readonly stepUpFreshForMs: number;
 }
 
-/** Pure: what the links make of a person of the directory. Names and addresses stay what they are: for showing. */
+/**
+ * Pure. Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for
+ * display.
+ */
 export function withLink(
   person: Person,
   overlay: Omit<Overlay, "clock" | "groups">,

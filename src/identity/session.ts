@@ -1,4 +1,4 @@
-// The life of a sign-in: one browser, ten minutes, each step once, in one order.
+// The state machine of a sign-in: one browser, ten minutes, and each step once and in order.
 import { timingSafeEqual } from "node:crypto";
 import type { SlackAccount } from "../core/person.ts";
 import type { Authentication, SignInSecrets } from "../core/ports/identity-provider.ts";
@@ -12,7 +12,7 @@ export const signInTakesMs = 10 * 60_000;
 export type SignInEvent =
   /** A browser took the link up; the same browser may come back to it while it is at Slack. */
   | { readonly kind: "opened"; readonly browserHash: string; readonly secrets: SignInSecrets }
-  /** The browser is back from a provider: whoever stores this step, and nobody else, may use the secrets of the leg. */
+  /** The browser is back from a provider. Only the caller that stores this step may use that visit's secrets. */
   | { readonly kind: "came-back" }
   | { readonly kind: "slack-proven"; readonly secrets: SignInSecrets }
   | { readonly kind: "subject-proven"; readonly proven: Authentication; readonly formToken: string }
@@ -56,7 +56,7 @@ export function step(signIn: SignIn, event: SignInEvent, now: number): SignIn | 
     return half?.secrets == null ? outOfTurn(signIn) : next({ half: { ...half, secrets: null } });
   }
   const { from, to } = nextStates[event.kind];
-  // Proven is what came back, and nothing before it has: the secrets of the leg are used up by then.
+  // A proof counts only after the browser came back, which uses up that visit's secrets.
   const isTurn = signIn.state === from && signIn.half !== null && signIn.half.secrets === null;
   return isTurn ? next({ state: to, half: halfAfter(event) }) : outOfTurn(signIn);
 }
@@ -74,7 +74,7 @@ function halfAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nex
   }
 }
 
-/** Why nothing more can be done with it, or null. */
+/** Refuses a sign-in that is finished, refused or expired. Otherwise returns null. */
 export function whyOver({ state, expiresAt, purpose }: SignIn, now: number): Refusal | null {
   const anew = anewWords(purpose);
   if (state === "finished")
@@ -135,7 +135,7 @@ export function checkSubject(signIn: SignIn, link: AccountLink | null, proven: A
   );
 }
 
-/** Without a hint of where they differ. */
+/** Compares in constant time. */
 export function isSame(one: string | null, other: string | null): boolean {
   if (one === null || other === null) return false;
   const [a, b] = [Buffer.from(one), Buffer.from(other)];

@@ -1,4 +1,4 @@
-// The outside systems that the bot knows: a folder each, and a line here.
+// Lists the outside systems that the bot supports. Each has a folder and one entry here.
 
 import { serviceSection } from "../core/config/approval-service.ts";
 import { alertmanager } from "./alertmanager/index.ts";
@@ -35,7 +35,7 @@ export const systems: readonly ListedSystem[] = [
   operators,
 ];
 
-/** Of the configuration, for those whose servers stand in no other, and for the systems that call the bot. */
+/** The configuration sections of systems that are not configured elsewhere, and of the systems that call the bot. */
 export const sections = [
   ...systems.filter(({ configured }) => configured === undefined).map(sectionOf),
   serviceSection,

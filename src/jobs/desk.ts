@@ -1,10 +1,10 @@
-// Where hints arrive: those that come together are claimed together, and each one lasts as long as its job.
+// Consumes queue hints and claims their jobs in batches. Each hint stays active as long as its job runs.
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { Lane } from "./lanes.ts";
 import type { Hint } from "./queue.ts";
 import type { Work } from "./work.ts";
 
-/** Clocks of processes may differ by as much; a hint that is farther ahead comes again by the sweep. */
+/** The allowed clock skew between processes. A hint that is due later is dropped; the sweep finds its job. */
 const mostEarlyMs = 10_000;
 
 interface Waiting {
@@ -16,9 +16,9 @@ export class HintDesk {
   readonly #options: Pick<JobsOptions, "clock" | "log">;
   readonly #work: Work;
   readonly #waiting = new Map<Lane, Waiting[]>();
-  /** Lanes whose claim is under way: what comes meanwhile is the next one. */
+  /** Pools with a claim in progress. Hints that arrive meanwhile form the next claim. */
   readonly #claiming = new Set<Lane>();
-  /** Lanes that a hint came for while no hand was free. */
+  /** Pools that got a hint while no worker slot was free. */
   readonly #missed = new Set<Lane>();
 
   constructor(options: Pick<JobsOptions, "clock" | "log">, work: Work) {
@@ -26,7 +26,7 @@ export class HintDesk {
     this.#work = work;
   }
 
-  /** Never rejects: a hint that comes to nothing is found by the sweep. */
+  /** Never rejects: if a hint comes to nothing, the sweep finds its job. */
   async take(lane: Lane, { id, dueAt }: Hint): Promise<void> {
     const early = dueAt - this.#options.clock.now();
     if (early > mostEarlyMs) return;
@@ -36,7 +36,7 @@ export class HintDesk {
     else await (await this.#begun(lane, id))?.ended;
   }
 
-  /** Whether a hint came to nothing for want of hands since this was asked. */
+  /** Whether a hint was dropped for lack of a free slot since the last call. */
   hasMissed(lane: Lane): boolean {
     return this.#missed.delete(lane);
   }

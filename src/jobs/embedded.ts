@@ -1,15 +1,15 @@
-// Runs due jobs from the store's own table, without a queue: for each concern one timer, a nudge, and a sweep.
+// Runs due jobs straight from the store, without a queue. Each job pool has a timer, a nudge and a sweep.
 import type { Jobs, JobsOptions } from "../core/ports/jobs.ts";
 import { type Lane, laneOf, lanes } from "./lanes.ts";
 import { Work } from "./work.ts";
 
-/** A job may be put by something that does not nudge: the longest time until it is found. */
+/** The longest time until a job is found that was stored without a nudge. */
 const sweepMs = 15_000;
 const afterFaultMs = 1_000;
-/** More than are in hands anywhere, so that among them there is one to begin where there is one. */
+/** More rows than can be running anywhere, so that they include a startable job if there is one. */
 const enoughRows = 200;
 
-/** Starts at once with what is due: after a crash that is the sweep. */
+/** Starts at once with what is due, which also recovers after a crash. */
 export function startEmbeddedJobs(options: JobsOptions): Jobs {
   const work: Work = new Work(options, (lane) => rounds[lane].nudge());
   const rounds = Object.fromEntries(lanes.map((lane) => [lane, new Round(options, work, lane)])) as Record<Lane, Round>;
@@ -34,7 +34,7 @@ async function begin(options: JobsOptions, work: Work, rounds: readonly Round[])
   await Promise.all(rounds.map((round) => round.loop()));
 }
 
-/** What was in somebody's hands when the last process ended is nobody's now. */
+/** Releases the claims that the previous process held when it ended. */
 export async function releaseAll({ store, clock, log }: JobsOptions, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
@@ -66,7 +66,7 @@ class Round {
     this.#nap.abort("nudged");
   }
 
-  /** The clock went farther than the timer did: the machine slept, or the clock was set. */
+  /** Whether the clock passed the timer: the machine slept, or the clock was set. */
   isLate(): boolean {
     return this.#options.clock.now() >= this.#wakesAt;
   }
@@ -89,7 +89,7 @@ class Round {
     }
   }
 
-  /** Begins what is due and in nobody's hands; when there may be more. Whatever ends nudges. */
+  /** Starts the due, unclaimed jobs, and returns when to poll next. Each job that ends nudges the loop. */
   async #beginDue(): Promise<number> {
     const work = this.#work;
     const room = work.room(this.#lane);

@@ -1,4 +1,4 @@
-// Puts jobs away whose handlers have ended, those that end together in one transaction; none of them may be lost.
+// Deletes or postpones finished jobs in the store, in batches, and retries until each is written.
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { Again } from "../core/ports/store.ts";
 
@@ -21,7 +21,7 @@ export class Ends {
     this.#stop = stop;
   }
 
-  /** Resolves when the row says so, or when the bot stops while the store does not take it. Never rejects. */
+  /** Resolves when the row is written, or when the bot stops while the store is failing. Never rejects. */
   put(id: string, again: Again | null): Promise<void> {
     return new Promise((putAway) => {
       this.#waiting.push({ id, again, putAway });
@@ -30,14 +30,14 @@ export class Ends {
   }
 
   async #run(): Promise<void> {
-    // Whoever is ready in this turn of the loop joins.
+    // Jobs that end in this turn of the event loop join the batch.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.#waiting.length > 0) {
       const ended = this.#waiting.splice(0, 500);
       const isDone = await this.#write(ended);
       if (isDone || this.#stop.aborted) for (const { putAway } of ended) putAway();
       else {
-        // The handlers have done their work, and the jobs stay in this hand: only putting them away is tried again.
+        // The handlers are done and this process keeps the claims. Only the write is retried.
         this.#waiting.unshift(...ended);
         await this.#options.clock.wait(againMs, this.#stop);
       }

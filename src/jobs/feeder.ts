@@ -1,4 +1,4 @@
-// Feeds one lane of the queue from the store: what was just put, and by a sweep whatever is due and in nobody's hands.
+// Feeds one job pool's queue from the store: new jobs at once, and due, unclaimed jobs by a periodic sweep.
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { Job, StandingJob } from "../core/ports/store.ts";
 import type { HintDesk } from "./desk.ts";
@@ -8,11 +8,11 @@ import type { Hint } from "./queue.ts";
 import type { Work } from "./work.ts";
 
 export interface FeederTimes {
-  /** The longest time until something that nobody told of is found. */
+  /** The longest time until a job is found that nobody announced. */
   readonly sweepMs: number;
-  /** A job that is due for so long while hands are free is begun here, whatever the queue says. */
+  /** A job overdue by this long is started here if a slot is free, without waiting for the queue. */
   readonly patienceMs: number;
-  /** What is due later than this waits in the store alone, so that the queue stays small. */
+  /** Jobs due later than this stay only in the store, so that the queue stays small. */
   readonly horizonMs: number;
 }
 
@@ -32,7 +32,7 @@ export interface FeederParts {
 export class Feeder {
   readonly #parts: FeederParts;
   readonly #lane: Lane;
-  /** Hints given, and when: what waits in the queue is not given to it at every sweep. */
+  /** When each hint was added, so that a waiting hint is not added again at every sweep. */
   readonly #given = new Map<string, number>();
   #toGive: Job[] = [];
   #giving: Promise<void> | null = null;
@@ -45,13 +45,13 @@ export class Feeder {
     this.#lane = lane;
   }
 
-  /** Look at the store now. */
+  /** Polls the store now. */
   look(): void {
     this.#isAsked = true;
     this.#nap.abort("nudged");
   }
 
-  /** A job of this lane has ended: whoever waited for its turn or its hands may go. */
+  /** A job of this pool ended, so jobs that waited for its target or its slot may start. */
   ended(): void {
     const { desk, keeper } = this.#parts;
     const isMissed = desk.hasMissed(this.#lane);
@@ -60,7 +60,7 @@ export class Feeder {
 
   put(jobs: readonly Job[]): void {
     const { options, times } = this.#parts;
-    // The clock went farther than the timer did: the machine slept, or the clock was set.
+    // The clock passed the timer: the machine slept, or the clock was set.
     if (options.clock.now() >= this.#wakesAt) this.look();
     const until = options.clock.now() + times.horizonMs;
     const soon = jobs.filter(({ dueAt }) => dueAt <= until);
@@ -69,7 +69,7 @@ export class Feeder {
     this.#giving ??= this.#giveAll();
   }
 
-  /** What is put while some are being given goes together as the next ones. */
+  /** Jobs that arrive during an add go together in the next one. */
   async #giveAll(): Promise<void> {
     while (this.#toGive.length > 0) await this.#give(this.#toGive.splice(0, rowsAtOnce));
     this.#giving = null;
@@ -110,7 +110,7 @@ export class Feeder {
     return this.#wakes(standing, now);
   }
 
-  /** Without the queue this is what wakes: at the next time that something is due. */
+  /** The time of the next poll. While the queue is down, that is when the next job is due. */
   #wakes(standing: readonly StandingJob[], now: number): number {
     const { keeper, times } = this.#parts;
     if (keeper.state.kind !== "away") return now + times.sweepMs;
@@ -129,12 +129,12 @@ export class Feeder {
     if (jobs.some(({ dueAt }) => dueAt <= now)) this.#lookOnceAway();
   }
 
-  /** What the queue did not take is begun here, now; but a full lane is not looked at over and over. */
+  /** Jobs that the queue did not take start here at once, but a full pool is not polled over and over. */
   #lookOnceAway(): void {
     if (this.#parts.work.room(this.#lane) > 0) this.look();
   }
 
-  /** Not given yet; or due, given long ago, and not taken though hands are free: it may be lost. */
+  /** True if it was never added, or may be lost: due, added long ago, and not taken although slots are free. */
   #isNew(job: Hint, now: number): boolean {
     const given = this.#given.get(keyOf(job));
     if (given === undefined) return true;
@@ -142,7 +142,7 @@ export class Feeder {
     return work.room(this.#lane) > 0 && job.dueAt <= now && now - Math.max(given, job.dueAt) >= times.sweepMs;
   }
 
-  /** Of what is done nothing is kept. */
+  /** Forgets the hints of finished jobs. */
   #forget(standing: readonly Hint[], now: number): void {
     const there = new Set(standing.map(keyOf));
     for (const [key, at] of this.#given)

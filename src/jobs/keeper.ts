@@ -1,4 +1,4 @@
-// Keeps the queue open: opened again until it is, looked at regularly, and its state known to whoever asks.
+// Keeps the job queue connected: retries opening it, checks it regularly, and exposes its state.
 import type { JobsOptions, QueueState } from "../core/ports/jobs.ts";
 import type { Lane } from "./lanes.ts";
 import type { Hint, Queue, QueueNeeds, QueueSource } from "./queue.ts";
@@ -14,7 +14,7 @@ export class QueueKeeper {
   #queue: Queue | null = null;
   #state: QueueState;
 
-  /** `changed` is told when the queue went or came. */
+  /** `changed` is called when the queue goes down or comes up. */
   constructor(
     source: QueueSource,
     needs: QueueNeeds,
@@ -44,7 +44,7 @@ export class QueueKeeper {
     }
   }
 
-  /** Until the signal aborts; then the queue is closed. */
+  /** Runs until the signal aborts, then closes the queue. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     while (!signal.aborted) {
@@ -67,7 +67,7 @@ export class QueueKeeper {
     this.#changed();
   }
 
-  /** Said once, not at every try. */
+  /** Logs each problem once, not at every try. */
   #away(error: unknown): void {
     const says = error instanceof Error ? error.message : String(error);
     const isNews = this.#state.kind !== "away" || this.#state.says !== says;

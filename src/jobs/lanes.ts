@@ -1,4 +1,5 @@
-// Which jobs share hands: each concern has its own, so that a thousand reminders hold up no execution and no end of access.
+// Assigns each kind of job to a pool with its own concurrency limit.
+// So a thousand reminders delay no execution and no end of access.
 import type { JobLimits } from "../core/ports/jobs.ts";
 import type { JobKind } from "../core/ports/store.ts";
 
@@ -7,7 +8,7 @@ export type Lane = (typeof lanes)[number];
 
 const laneOfKind: Readonly<Record<JobKind, Lane>> = {
   execute: "executions",
-  // Apart from executions: those may be waiting for the very target that is to be recovered.
+  // Separate from executions, which may be waiting for the very target that must be recovered.
   recover: "recoveries",
   "grant-end": "ends",
   timed: "ends",

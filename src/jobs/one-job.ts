@@ -1,17 +1,17 @@
-// One job in hand: its handler, and what came of it.
+// Runs one job's handler, and works out whether and when the job runs again.
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { Again, StandingJob } from "../core/ports/store.ts";
 
 const firstRetryMs = 1_000;
 const lastRetryMs = 60_000;
 
-/** Pure. After the first failure a second, then twice as long each time, up to a minute. */
+/** Pure. One second after the first failure, then doubling up to a minute. */
 export function backOffMs(failures: number): number {
   return Math.min(lastRetryMs, firstRetryMs * 2 ** Math.min(failures - 1, 16));
 }
 
 export interface Signals {
-  /** Of this job: the bot stops, or somebody else has it. */
+  /** Aborts this job: the bot stops, or another process took it over. */
   readonly job: AbortSignal;
   /** The bot stops. */
   readonly stop: AbortSignal;
@@ -23,7 +23,7 @@ export async function runJob(
   job: StandingJob,
   signals: Signals,
 ): Promise<Again | null> {
-  // Cut short, not failed: whoever is there next does it at once.
+  // An interrupted job has not failed: the next process runs it at once.
   const untouched = { at: job.dueAt, failures: job.failures };
   if (signals.stop.aborted) return untouched;
   try {

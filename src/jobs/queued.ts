@@ -1,4 +1,4 @@
-// Runs due jobs by hints of a queue that several processes share; without the queue, by the store alone.
+// Runs due jobs by hints from a queue that several processes share, and from the store while the queue is down.
 import type { Jobs, JobsOptions } from "../core/ports/jobs.ts";
 import { HintDesk } from "./desk.ts";
 import { releaseAll } from "./embedded.ts";

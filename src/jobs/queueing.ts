@@ -1,16 +1,16 @@
-// Tells what the first in line wait for: each of them once for each thing, and never in anybody's way.
+// Reports what blocked jobs wait for: once for each job and cause, and without delaying other work.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Behind, JobsOptions } from "../core/ports/jobs.ts";
 import type { Turns } from "./turns.ts";
 
-/** Farther behind in line nothing is told again when the one before them changes. */
+/** Jobs further back than this are not reported again when the job ahead of them changes. */
 const firstInLine = 50;
 const mostRemembered = 10_000;
 
 export class Queueing {
   readonly #options: Pick<JobsOptions, "waits" | "log">;
   readonly #told = new Map<string, string>();
-  /** Who is behind whom is found within a transaction; telling it is a transaction of its own. */
+  /** The order is computed inside a transaction, and reporting it needs a transaction of its own. */
   readonly #outside = AsyncLocalStorage.snapshot();
   #telling: Promise<void> = Promise.resolve();
 

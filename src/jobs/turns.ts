@@ -1,4 +1,4 @@
-// Whose turn it is: on one target one after another in the order of their places, and on one cluster so many at once.
+// Decides which executions may start: one at a time per target, in queue order, and a limited number per cluster.
 import type { Behind } from "../core/ports/jobs.ts";
 import type { StandingJob } from "../core/ports/store.ts";
 
@@ -8,8 +8,8 @@ export interface Turns {
 }
 
 /**
- * Pure. A job waits for those under way and for those before it in line that are due: not for one that was postponed, since that
- * waits for something else than its turn (a freeze, say, that the one behind it goes through).
+ * Pure. A job waits for running jobs and for due jobs ahead of it. It does not wait for a postponed job, which is
+ * blocked by something else (such as a freeze that the later job may pass).
  */
 export function turnsAmong(
   standing: readonly StandingJob[],
@@ -47,7 +47,7 @@ function byPlace(one: StandingJob, other: StandingJob): number {
   return one.since - other.since || (one.id < other.id ? -1 : 1);
 }
 
-/** `cluster:namespace/…` names one; a setting and a membership name none. */
+/** A key `cluster:namespace/…` names a cluster; settings and memberships name none. */
 function clustersOf({ targets = [] }: StandingJob): ReadonlySet<string> {
   return new Set(targets.flatMap((key) => /^([^\s:/]+):/.exec(key)?.[1] ?? []));
 }
@@ -60,7 +60,7 @@ interface Taker {
 /** Keys nest as locks do: `a:shop` conflicts with `a:shop/deployment/checkout` and not with `a:shopping`. */
 class TakenTargets {
   readonly #at = new Map<string, Taker>();
-  /** Who has something below. */
+  /** The job that holds a key below each prefix. */
   readonly #below = new Map<string, Taker>();
 
   add(before: StandingJob, isUnderWay: boolean): void {

@@ -1,4 +1,4 @@
-// The jobs in this process's hands: taken from the store by compare-and-set, held as long as they run, never twice at once.
+// Claims jobs from the store by compare-and-set, runs them, and renews the claims. No job runs twice at once.
 import type { JobsOptions, JobsStanding } from "../core/ports/jobs.ts";
 import type { JobReads, StandingJob, Tx } from "../core/ports/store.ts";
 import { Ends } from "./ends.ts";
@@ -7,17 +7,17 @@ import { runJob } from "./one-job.ts";
 import { Queueing } from "./queueing.ts";
 import { type Turns, turnsAmong } from "./turns.ts";
 
-/** A claim that is not renewed is over after this: so long the jobs of a process that died wait for another one. */
+/** A claim that is not renewed expires after this. A dead process's jobs wait this long for another one. */
 export const leaseMs = 30_000;
 const renewEveryMs = 10_000;
-/** So many standing executions are looked at for the order on their targets. */
+/** The maximum number of stored executions that are read to order them by target. */
 const mostInLine = 5_000;
 
 interface Hand {
   readonly lane: Lane;
   readonly abort: AbortController;
   readonly ended: Promise<void>;
-  /** The handler has ended: only its row is still being taken away. */
+  /** The handler has ended, and only its row is still being removed. */
   isOver: boolean;
 }
 
@@ -26,13 +26,13 @@ export class Work {
   readonly #ended: (lane: Lane) => void;
   readonly #stopping = new AbortController();
   readonly #hands = new Map<string, Hand>();
-  /** Asked of the store and not answered yet. */
+  /** Claims that the store has not answered yet. */
   readonly #asked = new Map<string, Lane>();
   readonly #queueing: Queueing;
   readonly #ends: Ends;
   readonly #renewing: Promise<void>;
 
-  /** `ended` is told after each job whose hands are free again. */
+  /** `ended` is called each time a job frees its slot. */
   constructor(options: JobsOptions, ended: (lane: Lane) => void) {
     this.#options = options;
     this.#ended = ended;
@@ -55,7 +55,10 @@ export class Work {
     return this.#hands.has(id) || this.#asked.has(id);
   }
 
-  /** Of the lane, by then; those whose turn it is, where there are turns. Whoever has to wait is told what for. */
+  /**
+   * The pool's jobs that are due by `by`. Executions that must wait for another are left out, and their wait is
+   * reported.
+   */
   async standing(lane: Lane, by: number, limit: number): Promise<readonly StandingJob[]> {
     const { store, clock } = this.#options;
     if (lane !== "executions") return this.#seen(await store.jobs.standing({ kinds: kindsOf(lane), by, limit }));
@@ -66,7 +69,7 @@ export class Work {
     return jobs.filter(({ id, dueAt }) => dueAt > clock.now() || !waiting.has(id));
   }
 
-  /** What waits for a turn could not be begun, and is not late. */
+  /** Executions that wait for another could not be started, so they do not count as late. */
   async counted(): Promise<JobsStanding> {
     const { store, clock } = this.#options;
     const now = clock.now();
@@ -82,8 +85,8 @@ export class Work {
   }
 
   /**
-   * Claims of these as many as there is room for and as may run now, and begins them. Resolves to those that were begun, each with
-   * its end. Throws when the store does not answer; then nothing was begun that is not found again at the next look.
+   * Claims and starts as many of these jobs as have a slot and may run now. Resolves to the started ones, each with a
+   * promise of its end. Throws if the store does not answer; the next poll finds those jobs again.
    */
   async begin(lane: Lane, ids: readonly string[]): Promise<ReadonlyMap<string, Promise<void>>> {
     const chosen = [...new Set(ids)].filter((id) => !this.has(id)).slice(0, Math.max(0, this.room(lane)));
@@ -117,7 +120,9 @@ export class Work {
     return { until: now + leaseMs };
   }
 
-  /** Within the transaction that claims: nobody else claims in between, so no target and no cluster is overdrawn. */
+  /**
+   * Runs inside the claiming transaction, so no other claim comes between and no target or cluster limit is exceeded.
+   */
   async #inTurn(reads: JobReads, ids: readonly string[]): Promise<readonly string[]> {
     const by = this.#options.clock.now();
     const standing = await reads.standing({ kinds: kindsOf("executions"), by, limit: mostInLine });
@@ -128,8 +133,8 @@ export class Work {
   }
 
   /**
-   * A claim of this process's for which it has nothing in hand: the store was lost between its commit and its answer. Nobody else may
-   * take it before its time is over, and this process need not wait for that.
+   * Clears this process's claims on jobs that it is not running: the store went down between the commit and its answer.
+   * Other processes must wait for such a claim to expire, but this one need not.
    */
   #seen(jobs: readonly StandingJob[], asking: ReadonlySet<string> = new Set()): readonly StandingJob[] {
     const { runner } = this.#options;
@@ -160,7 +165,7 @@ export class Work {
     return ended;
   }
 
-  /** What is not ours any more, since this process stood still for too long, is let go. */
+  /** Renews the claims, and aborts jobs whose claim was lost because this process stalled too long. */
   async #renew(): Promise<void> {
     const { clock, log, store, runner } = this.#options;
     const { signal } = this.#stopping;
@@ -180,7 +185,7 @@ export class Work {
 
   #lost(id: string): void {
     const hand = this.#hands.get(id);
-    // Ended meanwhile: its row is away, or in the very transaction before this one.
+    // It ended meanwhile: its row is gone, perhaps in the transaction just before this one.
     if (hand === undefined || hand.isOver) return;
     this.#options.log.warn("job was taken over by another process", { job: id });
     hand.abort.abort();

@@ -1,4 +1,4 @@
-// Durations in kubectl's words: 45s, 5m12s, 3h20m, 3d4h, 2y10d.
+// Formats durations as kubectl does: 45s, 5m12s, 3h20m, 3d4h, 2y10d.
 
 /** Source: apimachinery pkg/util/duration HumanDuration. Negative beyond a second, as clocks differ: `<invalid>`. */
 export function age(ms: number): string {

@@ -1,7 +1,7 @@
-// The addresses and ports that the API server picks for a Service. A dry run gets other ones than the write.
+// Masks the IPs and ports that the API server allocates for a Service, which differ between dry run and write.
 import { at, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
 
-/** The Service with one word in place of each picked value. A value that one of `given` holds was not picked. */
+/** Replaces each allocated value with "allocated". A value that one of `given` holds was not allocated, and stays. */
 export function withoutAllocated(service: JsonObject | null, given: readonly Json[]): JsonObject | null {
   if (service?.kind !== "Service" || service.apiVersion !== "v1") return service;
   const known = given.flatMap((one) => [

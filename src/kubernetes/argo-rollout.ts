@@ -1,4 +1,4 @@
-// Where a Rollout of Argo Rollouts stands: its revision, step, weight and analyses.
+// Reads the state of an Argo Rollouts Rollout: its revision, step, weight and analyses.
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 
 export const rolloutResource = "rollouts.argoproj.io";

@@ -1,4 +1,4 @@
-// What cert-manager's Certificates say, and from when the end of a certificate is worth a warning.
+// Reads the conditions of cert-manager Certificates, and decides when to warn of a certificate's expiry.
 import { type Json, listAt, textAt } from "../core/json/json.ts";
 
 export const certificateKind = "certificates.cert-manager.io";

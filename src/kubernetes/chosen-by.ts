@@ -1,7 +1,7 @@
-// A word that means several kinds: each kind as the whole command that means it alone.
+// Turns the choices for an ambiguous kind name into complete commands.
 import type { Refusal } from "../core/refusal.ts";
 
-/** The refusal of a kind offers words for kinds; whoever knows the command makes choices of them. */
+/** The refusal offers only kind names. `commandWith` builds the whole command for each. */
 export function chosenBy(refusal: Refusal, commandWith: (kind: string) => string): Refusal {
   if (refusal.choices === undefined) return refusal;
   return { ...refusal, choices: refusal.choices.map(({ label }) => ({ label, command: commandWith(label) })) };

@@ -1,4 +1,4 @@
-// Objects whose work has an end, and whether it has come: Jobs, backups, restores, a new database.
+// Reads whether a Job, backup, restore or new database has completed or failed.
 import { type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 import type { Kind } from "../core/kube/kube.ts";
 import { type JobStatus, jobStatus } from "./job-status.ts";

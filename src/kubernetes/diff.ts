@@ -1,4 +1,4 @@
-// The differences of two meanings, path by path as people name fields.
+// Lists the field-by-field differences between two Kubernetes objects, with readable paths.
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { visible } from "../core/text/visible.ts";
@@ -36,9 +36,8 @@ const listKeys: Readonly<Record<string, readonly (readonly string[])[]>> = {
 };
 
 /**
- * Every difference, in the order of the paths' keys; none exactly when both are the same JSON. Items of list maps are met by
- * their keys; where only their order differs, one difference of the whole list says so, since order means something in env
- * and initContainers.
+ * Returns every difference, sorted by key, and none only if both are the same JSON. Items of list maps are matched by
+ * their keys. A changed order is one difference of the whole list, because order matters in env and initContainers.
  */
 export function fieldDifferences(before: JsonObject | null, after: JsonObject | null): readonly FieldDifference[] {
   const found: FieldDifference[] = [];
@@ -110,7 +109,7 @@ function keyedList(list: readonly Json[], keys: readonly string[]): Keyed | null
   for (const item of list) {
     const [first, ...others] = keys.map((key) => keyOf(item, key));
     if (first === undefined || first === "") return null;
-    // The default protocol is not worth a word: ports[8080], ports[53/UDP].
+    // The default protocol is omitted: ports[8080], ports[53/UDP].
     const key = [first, ...others.filter((part) => part !== "" && part !== "TCP")].join("/");
     if (map.has(key)) return null;
     map.set(key, item);

@@ -1,4 +1,5 @@
-// Which pods a drain evicts: kubectl's filters in kubectl's order (kubectl pkg/drain/filters.go).
+// Decides which pods a node drain evicts, with kubectl's filters in kubectl's order.
+// Source: kubectl pkg/drain/filters.go.
 import { at, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 
 /** How long an eviction that a disruption budget blocks is tried again. */
@@ -6,7 +7,7 @@ export const evictionWithinMs = 10 * 60_000;
 
 export interface Drained {
   readonly kind: "evicted";
-  /** The emptyDir volumes whose data it takes along. */
+  /** The emptyDir volumes whose data is lost. */
   readonly loses: readonly string[];
   /** Nothing creates it again. */
   readonly isUnmanaged: boolean;
@@ -22,7 +23,7 @@ export function fateOf(pod: JsonObject, hasSet: (namespace: string, name: string
   const isDaemon = textAt(controller, "kind") === "DaemonSet";
   const hasOwner = !isDaemon || hasSet(textAt(pod, "metadata", "namespace"), textAt(controller, "name"));
   if (isDaemon && hasOwner && !hasEnded) return { kind: "daemon" };
-  // What the kubelet runs from a file on the node is shown to the API server by a mirror, which it makes again at once.
+  // A static pod appears in the API server as a mirror pod, which the kubelet recreates at once.
   if (textAt(pod, "metadata", "annotations", "kubernetes.io/config.mirror") !== "") return { kind: "static" };
   if (hasEnded) return { kind: "evicted", loses: [], isUnmanaged: false };
   const volumes = listAt(pod, "spec", "volumes").filter((volume) => at(volume, "emptyDir") !== undefined);

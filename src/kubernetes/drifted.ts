@@ -1,4 +1,5 @@
-// Where a live object differs from its manifest. Only declared fields count, since servers and controllers add others.
+// Finds the fields in which a live object has drifted from its manifest.
+// Only declared fields count, because servers and controllers add others.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { quantity } from "./quantity.ts";
 

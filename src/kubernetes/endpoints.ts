@@ -9,7 +9,7 @@ export interface Endpoint {
   readonly node: string;
 }
 
-/** In a slice, no word about readiness means ready (discovery.k8s.io/v1, EndpointConditions). */
+/** An endpoint without a ready condition counts as ready (discovery.k8s.io/v1, EndpointConditions). */
 export function endpointsIn(slice: KubeObject): readonly Endpoint[] {
   return listAt(slice, "endpoints").map((one) => ({
     address: textAt(one, "addresses", 0),

@@ -1,4 +1,4 @@
-// Admission rules by which a cluster itself refuses the changes that did not come through the bot.
+// Generates the admission policy and webhook with which a cluster refuses changes that bypass the bot.
 
 import type { JsonObject } from "../core/json/json.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
@@ -11,9 +11,9 @@ export interface Enforcement {
   /** The slash command. */
   readonly command: string;
   readonly namespaces: readonly string[];
-  /** Guarded besides workloads, RBAC and network. */
+  /** Kinds that are guarded besides workloads, RBAC and networking. */
   readonly listed: readonly ListedKind[];
-  /** Users and groups, besides the usual controllers. */
+  /** Exempt users and groups, besides the usual controllers. */
   readonly exempt: readonly string[];
   /** Users of runbooks and schedules. They carry the request, but no approved group. */
   readonly accounts: readonly string[];

@@ -1,4 +1,5 @@
-// What an ExternalSecret says. Source: External Secrets, pkg/controllers/externalsecret/externalsecret_controller.go.
+// Reads the sync status and policies of an ExternalSecret.
+// Source: External Secrets, pkg/controllers/externalsecret/externalsecret_controller.go.
 import { at, type JsonObject, textAt } from "../core/json/json.ts";
 import { conditionOf, conditionWords, isTrue } from "./cert-manager.ts";
 

@@ -1,16 +1,18 @@
-// Who declared an object's fields before, as `kubectl apply --server-side` takes it over (client-go util/csaupgrade).
+// Takes over fields from earlier appliers, as `kubectl apply --server-side` does.
+// Source: client-go util/csaupgrade.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { fieldManager } from "../core/kube/kube.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { type Fields, owns, union, withoutGivenUp } from "./owned-fields.ts";
 
 /**
- * The manager of every `apply`. By this name alone the API server compares with the last-applied annotation, keeps it current,
- * and lets kubectl's next apply go on where ours ended (apimachinery, managedfields/internal/lastapplied*.go).
+ * The field manager of every `apply`. Only under this name does the API server compare with the last-applied
+ * annotation, keep it current, and let kubectl's next apply continue from ours (apimachinery,
+ * managedfields/internal/lastapplied*.go).
  */
 export const applyManager = "kubectl";
 
-/** Holds the annotation, as kubectl has it, so that giving the other fields up does not take it away. */
+/** Owns the last-applied annotation, as in kubectl, so that giving up the other fields does not remove it. */
 export const annotationManager = "kubectl-last-applied";
 const annotationPath = ["f:metadata", "f:annotations", `f:${lastAppliedAnnotation}`];
 const annotationField: Fields = { "f:metadata": { "f:annotations": { [`f:${lastAppliedAnnotation}`]: {} } } };
@@ -27,8 +29,8 @@ interface Earlier {
 }
 
 /**
- * Client-side appliers are those who wrote the last-applied annotation by an update; before there was `applyManager`, this bot
- * applied under its own name.
+ * Earlier appliers are client-side ones, which wrote the last-applied annotation by an update, and this bot's own field
+ * manager, under which older versions applied.
  */
 function earlierAppliers(object: JsonObject): Earlier {
   const all = listAt(object, "metadata", "managedFields");
@@ -44,8 +46,8 @@ function earlierAppliers(object: JsonObject): Earlier {
 }
 
 /**
- * What the fields of earlier appliers come to under `applyManager`, for a manifest of that version; null where there is nothing
- * to take over. As in kubectl, only fields of the same version are joined, and the rest has no owner afterwards.
+ * Returns the managedFields with the earlier appliers' fields moved to `applyManager`, or null if there is nothing to
+ * take over. As in kubectl, only fields of the same API version are merged, and the rest lose their owner.
  */
 export function takenOver(object: JsonObject, apiVersion: string): readonly Json[] | null {
   const { entries, others } = earlierAppliers(object);
@@ -73,7 +75,10 @@ export function takenOver(object: JsonObject, apiVersion: string): readonly Json
   return [...(Object.keys(fields).length === 0 ? [] : [joined]), ...(holdsAnnotation ? [holder] : []), ...rest];
 }
 
-/** Without what is given up by taking over: `applied` is what the server made of a manifest with the earlier entries in place. */
+/**
+ * Removes the fields that the takeover gives up. `applied` is the server's result for a manifest with the earlier
+ * entries still in place.
+ */
 export function withoutEarlier(applied: JsonObject): JsonObject {
   const { entries, others } = earlierAppliers(applied);
   const version = textAt(others.find(isOurs), "apiVersion");
@@ -89,7 +94,7 @@ function asStored({ "f:stringData": written, ...fields }: Fields): Fields {
   return isJsonObject(written) ? union(fields, { "f:data": written }) : fields;
 }
 
-/** Who it is, of `"kubectl-edit" using apps/v1`. */
+/** Extracts the manager's name from text such as `"kubectl-edit" using apps/v1`. */
 export function managerWords(owner: string): string {
   const name = /^"([^"]*)"/.exec(owner)?.[1] ?? owner;
   return name === fieldManager ? "an earlier request here" : name;

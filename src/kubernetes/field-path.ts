@@ -1,4 +1,4 @@
-// Fields as the API server names them in conflicts, `.spec.containers[name="app"].image`, found in an object.
+// Resolves the API server's field paths, such as `.spec.containers[name="app"].image`, in an object.
 
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
@@ -20,7 +20,7 @@ export function withoutFields(object: JsonObject, fields: readonly string[]): Js
   }, object);
 }
 
-/** From key to key and item to item; null where the object has no such field. */
+/** Returns the keys and indexes that lead to the field, or null if the object has no such field. */
 export function stepsOf(object: JsonObject, field: string): Steps | null {
   return stepsIn(object, /^[.[]/.test(field) ? field : `.${field}`);
 }

@@ -1,4 +1,4 @@
-// How a workload and a pod are, read from their status.
+// Reads the replica counts and health of a Deployment, StatefulSet or DaemonSet from its status.
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 import type { WorkloadHealth } from "../core/ports/clusters.ts";
 import { imagesOf } from "./history.ts";
@@ -51,7 +51,7 @@ function healthOf(object: JsonObject, numbers: Numbers): Pick<WorkloadState, "he
   return { health: numbers.ready < numbers.desired ? "degraded" : "healthy", says };
 }
 
-/** The last rollout had come to its end, so that pods that are missing now were lost since. */
+/** Whether the last rollout finished, which means that any missing pods were lost afterwards. */
 function isRolledOut(object: JsonObject, numbers: Numbers): boolean {
   if (numberAt(object, 0, "metadata", "generation") > numberAt(object, 0, "status", "observedGeneration")) return false;
   if (textAt(object, "kind") === "Deployment") {

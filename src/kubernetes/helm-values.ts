@@ -1,4 +1,4 @@
-// The values of a Helm release: how they are merged.
+// Merges the values of a Helm release, and checks the integer range of `--set`.
 import { at, isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 
 /** Maps are merged, and everything else is replaced. */

@@ -1,4 +1,4 @@
-// The revisions of a workload and which of them an undo goes to, as kubectl rollout history and undo read them.
+// Reads a workload's revisions and picks the target of an undo, as kubectl rollout history and undo do.
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
@@ -6,7 +6,7 @@ import { lastAppliedAnnotation, meaningOf } from "./normalise.ts";
 
 export interface Revision {
   readonly revision: number;
-  /** Of the ReplicaSet or ControllerRevision that keeps it. */
+  /** The name of the ReplicaSet or ControllerRevision that stores it. */
   readonly name: string;
   /** Annotation kubernetes.io/change-cause, or "". */
   readonly changeCause: string;
@@ -16,9 +16,9 @@ export interface Revision {
   /** Milliseconds since the epoch; 0 when the object does not say. */
   readonly createdAt: number;
   readonly annotations: JsonObject;
-  /** How many pods of it are ready now; absent where its keeper does not say. */
+  /** How many of its pods are ready now. Absent if the cluster does not report that. */
   readonly readyPods?: number;
-  /** What is known against it, to follow it in a sentence: "was rolled back". */
+  /** A known problem with it, phrased to follow it in a sentence: "was rolled back". */
   readonly problem?: string;
   /** A ControllerRevision's `data`, which an undo sends as it is; null for ReplicaSets. */
   readonly data: JsonObject | null;
@@ -68,7 +68,7 @@ export function controllerRevisions(workload: JsonObject, kept: readonly JsonObj
   return revisions.sort((a, b) => a.revision - b.revision);
 }
 
-/** A StatefulSet's status names the revision that was rolled out whole, and the one that is on its way; a DaemonSet's names none. */
+/** A StatefulSet's status names the fully rolled-out revision and the one in progress. A DaemonSet's names none. */
 function readyPodsOf({ status }: JsonObject, kept: JsonObject): Pick<Revision, "readyPods"> {
   const [name, whole] = [textAt(kept, "metadata", "name"), textAt(status, "currentRevision")];
   if (whole === "") return {};
@@ -80,7 +80,7 @@ function readyPodsOf({ status }: JsonObject, kept: JsonObject): Pick<Revision, "
 
 const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
-/** Whether two templates start the same pods: a restart only dates them. */
+/** Whether two templates start the same pods, ignoring the restart timestamp. */
 export function startsTheSame(a: JsonObject, b: JsonObject): boolean {
   return canonicalJson(undated(a)) === canonicalJson(undated(b));
 }
@@ -95,7 +95,9 @@ export function undated(template: JsonObject): JsonObject {
   });
 }
 
-/** Of the revisions that start other pods than this template: the newest with ready ones, else the newest; null where there is none. */
+/**
+ * Among the revisions that differ from this template, returns the newest with ready pods, else the newest, else null.
+ */
 export function lastReady(revisions: readonly Revision[], template: JsonObject): Revision | null {
   const others = revisions.toReversed().filter((one) => !startsTheSame(one.template, template));
   return others.find(({ readyPods = 0 }) => readyPods > 0) ?? others[0] ?? null;

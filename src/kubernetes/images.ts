@@ -1,4 +1,4 @@
-// Image names as titles and tables show them; the whole name stands in the diff.
+// Shortens image names for titles and tables. The diff shows the full name.
 
 /** `registry.acme.example/shop/checkout:v2.41.3` → `checkout:v2.41.3`. */
 export function shortImage(image: string): string {

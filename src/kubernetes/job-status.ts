@@ -1,4 +1,4 @@
-// Whether a Job has ended, by its conditions.
+// Reads from a Job's conditions whether it is running, has succeeded or has failed.
 import { type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
 export interface JobStatus {

@@ -1,4 +1,4 @@
-// The API server leaves zeros out of what it stores; where a change is shown, both sides say them: 4 → 0, never 4 → nothing.
+// Restores the zero values that the API server omits, so that a diff shows 4 → 0 and not 4 → nothing.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
@@ -13,14 +13,14 @@ const leftOutWhenZero: ReadonlySet<string> = new Set([
   ...["hostNetwork", "hostPID", "hostIPC", "stdin", "stdinOnce", "tty", "readOnly", "globalDefault"],
 ]);
 
-/** What is shown of a change to people and agents. Secrets are tags, whenever the plan was stored. */
+/** Returns the before and after that people and agents see. Secrets become tags, whenever the plan was stored. */
 export function sidesOf(change: PreviewedChange): Shown {
   const { before, after } = withZeros(shownOf(change));
   const name = fullName(change.object);
   return { before: redactSide(name, before), after: redactSide(name, after) };
 }
 
-/** Each side with the zeros that it leaves out and the other side has a value for. */
+/** Adds to each side the zeros that it omits, where the other side has a value. */
 export function withZeros({ before, after }: Shown): Shown {
   if (before === null || after === null || !isBuiltIn(before) || !isBuiltIn(after)) return { before, after };
   return { before: filledMap(before, after), after: filledMap(after, before) };

@@ -1,4 +1,4 @@
-// The JSON merge patch (RFC 7396) that makes one value of another.
+// Computes the JSON merge patch (RFC 7396) that turns one object into another.
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 

@@ -1,4 +1,4 @@
-// What a node's own fields say about it.
+// Reads whether a node is ready and takes pods, and trims node objects to what health needs.
 import { at, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 
@@ -8,14 +8,14 @@ export function isNodeReady(node: KubeObject): boolean {
   );
 }
 
-/** Ready, and closed neither by a cordon nor by a taint: pods that tolerate none may come to it. */
+/** Whether the node is ready, and neither a cordon nor a taint keeps out pods without tolerations. */
 export function takesPods(node: KubeObject): boolean {
   const closing = listAt(node, "spec", "taints").map((taint) => textAt(taint, "effect"));
   const isClosed = at(node, "spec", "unschedulable") === true || closing.some((effect) => /^No/.test(effect));
   return isNodeReady(node) && !isClosed;
 }
 
-/** Without what is large and says nothing of its health: names of images alone are most of a node. */
+/** Drops large fields that say nothing about health. Image names alone are most of a node object. */
 export function keptNode(node: JsonObject): KubeObject {
   const { managedFields: _fields, ...metadata } = mapAt(node, "metadata");
   const { images: _images, volumesInUse: _used, volumesAttached: _attached, ...status } = mapAt(node, "status");

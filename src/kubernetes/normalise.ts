@@ -1,4 +1,4 @@
-// What an object means: the object without what the server counts, dates or writes about it.
+// Normalizes a Kubernetes object by removing status, version fields and other server-written metadata.
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
@@ -17,7 +17,9 @@ const versionFields: ReadonlySet<string> = new Set([
 
 const versionAnnotations: ReadonlySet<string> = new Set([requestAnnotation, lastAppliedAnnotation]);
 
-/** Labels by which a Job selects its own pods; the API server makes them of the uid, which each dry run has anew. */
+/**
+ * The labels by which a Job selects its pods. The API server derives them from the uid, which differs in each dry run.
+ */
 const uidLabels: ReadonlySet<string> = new Set(["controller-uid", "batch.kubernetes.io/controller-uid"]);
 
 /**
@@ -35,7 +37,10 @@ export function meaningOf(object: JsonObject): JsonObject {
   return meaning;
 }
 
-/** The meaning, with the fields of the status that a change names. Controllers leave out what is false, so this does too. */
+/**
+ * Like `normalizeObject`, but keeps the status fields that a change names. False values are dropped, as controllers
+ * drop them.
+ */
 export function meaningFor({ statusFields }: Pick<ObjectChange, "statusFields">, object: JsonObject): JsonObject {
   if (statusFields === undefined) return meaningOf(object);
   const kept = Object.entries(mapAt(object, "status")).filter(
@@ -44,7 +49,7 @@ export function meaningFor({ statusFields }: Pick<ObjectChange, "statusFields">,
   return { ...meaningOf(object), status: Object.fromEntries(kept) };
 }
 
-/** Whether two objects mean the same, byte for byte of the canonical JSON of their meanings. */
+/** Whether two objects have the same canonical JSON after normalization. */
 export function sameMeaning(a: JsonObject, b: JsonObject): boolean {
   return canonicalJson(meaningOf(a)) === canonicalJson(meaningOf(b));
 }

@@ -1,4 +1,4 @@
-// The paths of metadata.managedFields (FieldsV1), and what an object is without those that nobody owns any more.
+// Reads and merges managedFields sets (FieldsV1), and prunes the fields that nobody owns any more.
 
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
@@ -20,7 +20,7 @@ export function owns(fields: Fields, path: readonly string[]): boolean {
   return isJsonObject(here) && isMember(here);
 }
 
-/** All that either owns. */
+/** Returns the fields that either set owns. */
 export function union(a: Fields, b: Fields): Fields {
   const both: Record<string, Json> = { ...a };
   for (const [element, below] of Object.entries(b)) {

@@ -1,4 +1,4 @@
-// Who else has a word about an object: GitOps, Helm, kubectl apply, an autoscaler, a disruption budget.
+// Reports risks from an object's other controllers: GitOps, Helm, kubectl apply, autoscalers, disruption budgets.
 
 import { at, type JsonObject, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
@@ -6,13 +6,13 @@ import type { RiskFact } from "../core/policy/risk.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { selectorMatches } from "./selector.ts";
 
-/** Objects of the same namespace that may have a word. */
+/** Objects in the same namespace that may affect the object. */
 export interface Neighbours {
   readonly autoscalers: readonly JsonObject[];
   readonly disruptionBudgets: readonly JsonObject[];
 }
 
-/** The risk facts of one object, whose full name is handed in; `neighbours` may hold what has nothing to do with it. */
+/** Returns the risk facts of one object. `name` is its full name. `neighbours` may include unrelated objects. */
 export function ownershipFacts(object: JsonObject, name: string, neighbours: Neighbours): readonly RiskFact[] {
   return [
     ...gitOpsFacts(object, name),

@@ -1,4 +1,4 @@
-// How a workload's pods are called, also those that are gone.
+// Builds patterns that match the names of a workload's pods, including pods that are gone.
 import type { Locator } from "../core/kube/kube.ts";
 
 /** The characters of generated names (apimachinery pkg/util/rand). */
@@ -17,7 +17,10 @@ const between: Readonly<Record<string, readonly [pattern: string, longest: numbe
   CronJob: ["[0-9]+-", 9],
 };
 
-/** A pattern of whole names, which RE2 and Lucene read alike. `checkout` has not the pods of `checkout-api`. */
+/**
+ * Returns a pattern for whole pod names, which RE2 and Lucene read alike. `checkout` does not match the pods of
+ * `checkout-api`.
+ */
 export function podsOf({ kind, name }: Pick<Locator, "kind" | "name">): string {
   const exact = (text: string): string => text.replaceAll(".", "\\.");
   if (kind.kind === "StatefulSet") return `${exact(name)}-[0-9]+`;
@@ -29,10 +32,10 @@ export function podsOf({ kind, name }: Pick<Locator, "kind" | "name">): string {
   return `${exact(base.slice(0, baseMost))}[a-z0-9-]{0,${Math.max(0, room)}}${generated}`;
 }
 
-/** The whole name of a pod, whose first group is its workload's; it can't tell `x-db` from `x` where a DaemonSet is called so. */
+/** Matches a whole pod name, and captures its workload's name. It can't tell a DaemonSet called `x-db` from `x`. */
 export const workloadInPod = `(.+?)(-${random}{6,10})?-(${generated}|[0-9]+)`;
 
-/** Whether a name ends as those of pods that a workload makes. */
+/** Whether a name ends in the suffix that Kubernetes generates for pods. */
 export function isGenerated(name: string): boolean {
   return new RegExp(`-${generated}$`).test(name);
 }

@@ -1,4 +1,5 @@
-// What a pod requests of its node, as the scheduler counts it (kubernetes component-helpers/resource/helpers.go, PodRequests).
+// Computes a pod's total request of a resource, as the scheduler does.
+// Source: kubernetes component-helpers/resource/helpers.go, PodRequests.
 import { at, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { quantity } from "./quantity.ts";
 

@@ -1,4 +1,4 @@
-// What is wrong with a pod, in the words that kubectl get pods shows.
+// Reads a pod's state and its problem, with the reasons that kubectl get pods shows.
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
 export interface PodState {
@@ -16,7 +16,7 @@ export interface PodTrouble {
   readonly since: number;
   /** 0 is worst. */
   readonly rank: number;
-  /** It is trouble only when it lasts longer than this: every pod is pending for a while. */
+  /** It counts as a problem only if it lasts longer than this, because every pod is pending for a while. */
   readonly graceMs: number;
 }
 
@@ -52,7 +52,7 @@ function troubleOf(
   containers: readonly Json[],
 ): PodTrouble | null {
   const deleting = textAt(pod, "metadata", "deletionTimestamp");
-  // The deletion timestamp is when the grace period ends: only a pod that outlives it is in trouble.
+  // The deletion timestamp is the end of the grace period. Only a pod that outlives it has a problem.
   if (deleting !== "") return { reason: "Terminating", since: time(deleting), rank: 4, graceMs: startingGraceMs };
   if (phase === "Succeeded") return null;
   const created = time(textAt(pod, "metadata", "creationTimestamp"));

@@ -1,4 +1,4 @@
-// Amounts as Kubernetes writes them: `250m`, `1.5Gi`, `2e3`.
+// Parses Kubernetes quantities such as `250m`, `1.5Gi` and `2e3`.
 
 // apimachinery pkg/api/resource/quantity.go: a signed number, then a binary suffix, a decimal one, or an exponent.
 const pattern =

@@ -1,4 +1,4 @@
-// What the bot needs in a cluster to act as the accounts of its configuration.
+// Generates the RBAC objects that let the bot impersonate its configured accounts.
 import type { AccountConfig, Config } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { type BotAccount, impersonating, reviewRule, subjectOf } from "./rbac.ts";
@@ -13,12 +13,12 @@ const requestRule = {
 
 type Accounts = Pick<Config, "accounts" | "runbooks" | "schedules">;
 
-/** Those that change something. Their writes name the request in an extra field. */
+/** Returns the accounts that change something. Their writes name the request in an extra field. */
 export function writingAccounts({ accounts, runbooks, schedules }: Accounts): readonly AccountConfig[] {
   return accounts.filter((one) => [schedules, ...runbooks].some((work) => work?.account === one.name));
 }
 
-/** Nothing where there are none. What an account itself may do there is for whoever runs the cluster to bind. */
+/** Empty if there are no accounts. The cluster's admin binds the accounts' own rights. */
 export function accountObjects(
   config: Accounts,
   { bot, constrained }: { readonly bot: BotAccount; readonly constrained: boolean },

@@ -1,4 +1,4 @@
-// RBAC objects as data: roles and bindings, each where its rules are to hold and nowhere else.
+// Builds RBAC roles and bindings, each limited to the scope in which its rules should apply.
 import type { JsonObject } from "../core/json/json.ts";
 
 export const rbac = "rbac.authorization.k8s.io";
@@ -10,7 +10,9 @@ export interface Rule {
   readonly resourceNames?: readonly string[];
 }
 
-/** Rules by where they hold: in the namespaces of approvals, where grants' accounts stand, on the whole cluster. */
+/**
+ * Rules by scope: the namespaces of approvals, the namespace of the grants' service accounts, and the whole cluster.
+ */
 export interface Placed {
   readonly namespaces: readonly Rule[];
   readonly accounts: readonly Rule[];

@@ -1,4 +1,4 @@
-// The RBAC objects that a cluster needs: the bot's own rights, and those that an approval gives.
+// Generates the RBAC objects that a cluster needs: the bot's own rights, and those that an approval gives.
 
 import type { JsonObject } from "../core/json/json.ts";
 import { appKinds } from "../core/kube/app.ts";
@@ -37,15 +37,15 @@ export interface Granted {
 
 export interface RbacInput {
   readonly bot: BotAccount;
-  /** Change verbs by role, with what their calls take; verbs that write to no cluster are left out by their emptiness. */
+  /** The change verbs by role, with the rights that their calls need. Verbs without any get no role. */
   readonly verbs: readonly { readonly role: string; readonly access: readonly AccessRule[] }[];
   /** What `apply` and `delete` may work on. */
   readonly listed: readonly ListedKind[];
-  /** What the catalogue gives, by name; without any, nothing can be granted. */
+  /** The catalogue's roles, by name. Without any, nothing can be granted. */
   readonly granted: Granted;
   /** Where approvals give rights: in these namespaces, or everywhere for null. */
   readonly namespaces: readonly string[] | null;
-  /** Approvals give rights on what is in no namespace, too. */
+  /** Approvals also give rights on cluster-scoped objects. */
   readonly clusterScoped: boolean;
   /** People hold their write rights themselves: approvals give none. */
   readonly standing: boolean;
@@ -59,7 +59,7 @@ export interface RbacInput {
   readonly users: readonly string[] | null;
   readonly hasUid: boolean;
   readonly extraKeys: readonly string[];
-  /** KEP-5284, on from 1.36: bounded by what is done as well as by as whom. */
+  /** Constrained impersonation (KEP-5284, on from 1.36), which limits the actions as well as the identities. */
   readonly constrained: boolean;
 }
 
@@ -99,7 +99,7 @@ export const reviewRule: Rule = {
   ...{ apiGroups: ["authorization.k8s.io"], resources: ["subjectaccessreviews"], verbs: ["create"] },
 };
 
-/** Discovery and reviews of oneself everybody has, by system:discovery and system:basic-user. */
+/** Everybody has discovery and self-reviews already, through system:discovery and system:basic-user. */
 const cacheRules = ({ watchesSecrets, watchesApps }: RbacInput): readonly Rule[] => [
   {
     apiGroups: [""],
@@ -128,7 +128,7 @@ function impersonationRules(input: RbacInput, approved: readonly string[]): read
   ];
 }
 
-/** As whom, and on what. */
+/** Returns the rules for whom the bot may impersonate and, if constrained, for which reads. */
 export function impersonating({
   users,
   groups,
@@ -140,18 +140,20 @@ export function impersonating({
     { apiGroups: [group], resources: ["users"], verbs: [verb], ...(users === null ? {} : { resourceNames: users }) },
     { apiGroups: [group], resources: ["groups"], verbs: [verb], resourceNames: groups },
   ];
-  // What people read is theirs to read: the bot may ask for it in their names, and for nothing in its own.
+  // The bot may read anything on people's behalf, within their rights. This gives it no reads of its own.
   if (constrained) rules.push({ apiGroups: ["*"], resources: ["*"], verbs: reads.map((verb) => onBehalf + verb) });
   // To RBAC an empty list of names means every name.
   return rules.filter(({ resourceNames }) => resourceNames === undefined || resourceNames.length > 0);
 }
 
-/** Whoever asks for a grant reads what the role holds now, as themselves; each card shows the same to everybody. */
+/**
+ * A requester of a grant reads the role's current rules with their own rights. Each card shows the same to everybody.
+ */
 function everyRole({ granted }: RbacInput): Pick<Granted, "clusterRoles" | "roles"> {
   return { clusterRoles: [...new Set([...granted.clusterRoles, ...granted.wide])], roles: granted.roles };
 }
 
-/** What the bot does in its own name: it ends what was granted, also for people who are gone. */
+/** The bot ends grants with its own rights, so that this also works for people who have left. */
 function endRules({ granted }: RbacInput): Placed {
   const verbs = ["get", "delete"];
   const one = (group: string, resources: readonly string[]): readonly Rule[] => [

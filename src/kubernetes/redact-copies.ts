@@ -1,7 +1,7 @@
-// Manifests that tools keep as text within other objects: found however they are packed.
+// Finds copies of manifests that tools store as text in other objects, even if base64-encoded or compressed.
 import { constants, inflateRawSync, unzipSync, zstdDecompressSync } from "node:zlib";
 
-/** Of all that is packed in one text; what is larger is taken for a Secret unread. */
+/** The limit for everything that is packed in one text. A larger text is treated as a Secret without being read. */
 const mostBytes = 16_000_000;
 const deepest = 6;
 /** No Secret with a value is shorter, however it is packed. */
@@ -18,7 +18,7 @@ const patchOfValues = new RegExp(`${key("path")}\\s*\\\\*["']?/(?:data|stringDat
 /** In one line, or wrapped as `base64` wraps it. */
 const packed = /(?:[A-Za-z0-9+/_-]{60,}(?:\s|\\+[nr])+)+[A-Za-z0-9+/_-]*={0,2}|[A-Za-z0-9+/_-]{24,}={0,2}/g;
 
-/** The text, and every text that is packed in it as base64, compressed or not; null when there is more than is looked at. */
+/** Returns the text and every text packed in it as base64, compressed or not. null if that exceeds the limits. */
 export function layersOf(text: string): readonly string[] | null {
   if (text.length < shortest) return [];
   const layers: string[] = [];
@@ -38,17 +38,17 @@ export function layersOf(text: string): readonly string[] | null {
   return look(text, 0) ? layers : null;
 }
 
-/** Whether a whole object of any kind stands in it, or a change of a Secret's values. */
+/** Whether the text contains a whole object of any kind, or a patch of a Secret's values. */
 export function isManifestText(layer: string): boolean {
   return (apiVersion.test(layer) && kind.test(layer)) || patchOfValues.test(layer);
 }
 
-/** Whether a Secret stands in it with its values. */
+/** Whether the text contains a Secret with its values. */
 export function isSecretText(layer: string): boolean {
   return layer.includes("Secret") && kindSecret.test(layer) && values.test(layer);
 }
 
-/** Whether there are as many letters in a row as the shortest: nearly no text has them, and the search for them is slow. */
+/** Whether the text has a run of base64 characters that is long enough. Few texts do, and the full search is slow. */
 function mayPack(text: string): boolean {
   const isLetter = (at: number) => /[A-Za-z0-9+/_-]/.test(text.charAt(at));
   for (let at = shortest - 1; at < text.length; at += shortest) {

@@ -1,4 +1,4 @@
-// Tags the secrets on both sides of a difference when it is shown. What is stored, digested and sent stays exact.
+// Replaces secrets with tags on both sides of a diff for display. What is stored, hashed and sent stays exact.
 import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { tagFields, tagSecret } from "./redact.ts";
@@ -11,7 +11,7 @@ export function setDiffTagKey(key: Uint8Array): void {
   processKey = key;
 }
 
-/** One side of the thing of this name. A secret that changes has another tag on the other side. */
+/** Redacts one side of the named thing. A secret that changes gets a different tag on the other side. */
 export function redactSide<T extends Json>(name: string, side: T): T {
   return tagFields(side, tagKey(), `diff of ${name}`);
 }

@@ -1,4 +1,4 @@
-// What is known from Secrets, and copies of manifests, out of everything that is shown together with them.
+// Learns the values of Secrets, and hides them and copies of manifests in everything shown with them.
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { isTag, tagOf } from "./redact.ts";
 import { isManifestText, isSecretText, layersOf } from "./redact-copies.ts";
@@ -9,8 +9,8 @@ export interface KnownSecrets {
   /** Remembers what the Secrets in it hold, at any depth and in copies too. */
   learn(value: Json): void;
   /**
-   * The same value, the very same where nothing is to hide. Tags stand for what is known by now, for Secrets within it, for
-   * texts that hold one, and for copies of manifests in annotations: the same text has the same tag everywhere.
+   * Replaces with tags the known values, nested Secrets, texts that hold one, and copies of manifests in annotations.
+   * Equal texts get equal tags. Returns the same value if there is nothing to hide.
    */
   hide<T extends Json>(value: T): T;
 }
@@ -22,10 +22,10 @@ const staysReadable: ReadonlyMap<string, RegExp> = new Map([
   ["image", /^[\w.:/@-]+$/],
 ]);
 
-/** Maps whose keys are people's own: `image` there is a word like any other. */
+/** Maps with user-defined keys, in which `image` has no special meaning. */
 const peoplesMap = /(?:data|annotations|labels|selector|parameters)$/i;
 
-/** In whose map a value stands, by the meaning that its key has. */
+/** The kind of map that a value is in, which decides what its key means. */
 type Place = "Kubernetes'" | "people's" | "annotations";
 
 function placeUnder(field: string, place: Place): Place {
@@ -33,7 +33,7 @@ function placeUnder(field: string, place: Place): Place {
   return peoplesMap.test(field) ? "people's" : "Kubernetes'";
 }
 
-/** `readable`: names that people must be able to read beside those of the objects, whoever made a Secret of them. */
+/** `readable` lists names that stay visible, besides those of the objects, even if a Secret holds the same text. */
 export function knownSecrets(key: Uint8Array, readable: readonly string[] = []): KnownSecrets {
   const search = new SecretSearch();
   const names = new Set(readable);
@@ -59,7 +59,7 @@ export function knownSecrets(key: Uint8Array, readable: readonly string[] = []):
 
   const whole = (text: string): string => (isTag(text) ? text : tagOf(key, "", Buffer.from(text, "utf8")));
 
-  /** Copies are hidden whole, and so is what holds a known value in a packing that leaves nothing of it to see. */
+  /** Hides a whole text if it is a copy, or if it holds a known value in an encoding that can't be masked in place. */
   const hideLayers = (text: string, isCopy: (layer: string) => boolean): string => {
     const layers = layersOf(text);
     if (layers === null || layers.some(isCopy)) return whole(text);
@@ -121,7 +121,7 @@ const saying: ReadonlySet<unknown> = new Set(["refusal", "refused", "stale", "un
 /** How server-side apply says what a Secret holds instead of a text, however short (structured-merge-diff, `typed/helpers.go`). */
 const unexpected = /(Kind=Secret\b.*?: expected [^,;]+, got )[^;]+/gs;
 
-/** A refusal or outcome without the values that a server quotes: webhooks and validation name what they refuse. */
+/** Hides secret values in a refusal or outcome. Webhooks and validation quote the values that they refuse. */
 export function hideWords<T>({ hide }: Pick<KnownSecrets, "hide">, said: T): T {
   if (typeof said !== "object" || said === null || !("kind" in said) || !saying.has(said.kind)) return said;
   const words = Object.entries(said).map(([field, value]): [string, unknown] => {

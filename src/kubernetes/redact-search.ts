@@ -1,8 +1,8 @@
-// Secret values within texts, however they are written there.
+// Searches texts for known secret values in any common encoding.
 
-/** Shorter values are words that stand everywhere: hiding them would hide what is no secret, and tell what they are. */
+/** Shorter values are common words. Hiding them would hide text that is not secret, and reveal the value. */
 const shortest = 8;
-/** So much of a value is the value: messages are cut off, and long values are wrapped. */
+/** A match of this length counts as the value, because messages are cut off and long values are wrapped. */
 const enough = 96;
 const head = 8;
 
@@ -16,18 +16,18 @@ export interface Found {
 interface Needle {
   readonly text: string;
   readonly value: Buffer;
-  /** Of base64, whose last letters depend on what follows: they go too. */
+  /** A base64 needle. Its last characters depend on what follows, and are hidden too. */
   readonly isPacked: boolean;
 }
 
 /** Each command has a search of its own, and most never see a Secret. */
 const noMarks = new Uint8Array(0);
 
-/** All values that are looked for, by how their writings begin. */
+/** The values to search for, indexed by the first characters of each encoding. */
 export class SecretSearch {
   readonly #needles = new Map<string, Needle[]>();
   readonly #known = new Set<string>();
-  /** Marks how needles begin, so that nearly every place of a text costs no more than a look here. */
+  /** A hash filter of the needles' beginnings, so that most positions of a text cost one lookup. */
   #begins = noMarks;
 
   add(value: Buffer): void {
@@ -66,7 +66,7 @@ export class SecretSearch {
 const mark = (text: string, at: number): number =>
   (text.charCodeAt(at) ^ (text.charCodeAt(at + 1) << 5) ^ (text.charCodeAt(at + 2) << 10)) & 0xffff;
 
-/** Where the value ends that begins here; `at` itself where it is another one. */
+/** Returns where the value that begins at `at` ends, or `at` if it does not match. */
 function endOf(text: string, at: number, { text: needle, isPacked }: Needle): number {
   let length = head;
   while (length < needle.length && text[at + length] === needle[length]) length += 1;
@@ -117,8 +117,8 @@ function hex(value: Buffer): readonly string[] {
 }
 
 /**
- * Base64 has three writings of the same bytes, by how many stand before them (`user:password` of basic credentials). What
- * neighbours have a part in is left out.
+ * Base64 encodes the same bytes in three ways, depending on how many precede them (as in basic credentials). Characters
+ * that depend on neighbouring bytes are left out.
  */
 function packings(value: Buffer): readonly string[] {
   const all = [0, 1, 2].map((before) => {

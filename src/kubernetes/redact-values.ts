@@ -1,4 +1,4 @@
-// The values that Secrets hold: of an object, and of the copies of Secrets within any object.
+// Extracts the values of Secrets from an object, including copies of Secrets inside it.
 
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
@@ -10,7 +10,7 @@ export function isSecretObject(value: JsonObject): boolean {
   return value.kind === "Secret" && (isJsonObject(value.data) || isJsonObject(value.stringData));
 }
 
-/** Of every Secret in it, at any depth, also where one stands as text. */
+/** Returns the values of every Secret in it, at any depth, even one that is embedded as text. */
 export function secretValuesIn(value: Json): readonly Buffer[] {
   if (typeof value === "string") return valuesInText(value);
   if (Array.isArray(value)) return listAt(value).flatMap(secretValuesIn);

@@ -1,16 +1,19 @@
-// Secrets out of objects before anybody sees them: values become tags that still tell changed from unchanged.
+// Replaces the secret values in Kubernetes objects with tags, which still show whether a value changed.
 import { createHmac } from "node:crypto";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { maskFields } from "../core/secrets/secret-fields.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 
-/** `*** (4f1c09ab27de)`: the same value in the same field under the same key has the same tag, and nothing else is told. */
+/**
+ * Returns a tag such as `*** (4f1c09ab27de)`. The same value, field and key give the same tag, which reveals nothing
+ * else.
+ */
 export function tagOf(key: Uint8Array, field: string, value: Uint8Array): string {
   const mac = createHmac("sha256", key).update(field, "utf8").update("\0").update(value).digest("hex");
   return `*** (${mac.slice(0, 12)})`;
 }
 
-/** Whether a text stands for a value already. */
+/** Whether the text is already a tag. */
 export function isTag(text: string): boolean {
   return /^\*\*\*(?: \([0-9a-f]{12}\))?$/.test(text);
 }

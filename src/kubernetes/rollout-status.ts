@@ -1,4 +1,4 @@
-// Where a rollout stands, by the conditions and in the sentences of kubectl rollout status.
+// Reports the progress of a rollout, with the conditions and messages of kubectl rollout status.
 import { at, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
 export interface RolloutStatus {

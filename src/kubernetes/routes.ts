@@ -1,4 +1,5 @@
-// Backends and weights of Gateway API's HTTPRoutes and Istio's VirtualServices. In both, a share is a weight divided by its rule's sum.
+// Reads and patches the backend weights of Gateway API HTTPRoutes and Istio VirtualServices.
+// In both, a backend's share is its weight divided by the sum of its rule.
 
 import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import type { Split } from "../core/records/canary.ts";

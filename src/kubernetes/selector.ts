@@ -1,4 +1,4 @@
-// Label selectors as objects carry them: does a set of labels match?
+// Matches labels against a Kubernetes label selector, and formats selectors for list calls.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 
 /**

@@ -1,4 +1,4 @@
-// What a server's version tells about what it can do.
+// Tells from the API server's version whether it supports constrained impersonation.
 
 /** KEP-5284, feature gate ConstrainedImpersonation: on from 1.36. null: the version can't be read. */
 export function constrainsImpersonation(version: string): boolean | null {

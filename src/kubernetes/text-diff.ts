@@ -1,10 +1,10 @@
-// Two objects as YAML, and the lines that differ, for people to read as an attachment.
+// Renders a unified YAML diff of two objects, for people to read as an attachment.
 import { createTwoFilesPatch } from "diff";
 import type { JsonObject } from "../core/json/json.ts";
 import { redactSide } from "./redact-diff.ts";
 import { exactYaml } from "./yaml-text.ts";
 
-/** Beyond these lines are no longer matched one by one: the time for it grows with the product of size and differences. */
+/** Beyond these limits lines are not matched one by one, because that time grows with size times differences. */
 const maxEditLength = 5_000;
 const timeoutMs = 500;
 const context = 3;

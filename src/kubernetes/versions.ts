@@ -1,4 +1,4 @@
-// Which versions run where, where they differ, and which moved between two readings.
+// Compares the Kubernetes and image versions across clusters, and between two readings.
 
 import { listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";

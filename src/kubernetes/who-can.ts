@@ -1,4 +1,5 @@
-// Whom roles and bindings let do something, as the RBAC authorizer reads them (kubernetes plugin/pkg/auth/authorizer/rbac).
+// Lists the subjects whose role bindings give them a right, as the RBAC authorizer decides it.
+// Source: kubernetes plugin/pkg/auth/authorizer/rbac.
 import { type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import type { Access } from "../core/kube/access.ts";
 import { type RightsRule, rulesOf } from "../core/kube/rights.ts";
@@ -23,7 +24,7 @@ export interface Held {
   readonly unknownRoles: readonly string[];
 }
 
-/** A binding of a namespace counts there alone. What is asked about no object by name, rules for some names do not let. */
+/** A RoleBinding counts only in its namespace. A rule with `resourceNames` does not cover an access without a name. */
 export function holdersOf(access: Access, bindings: readonly JsonObject[], roles: Roles): Held {
   const unknown = new Set<string>();
   const holders = bindings.flatMap((binding) => {

@@ -1,4 +1,4 @@
-// Who wrote an object and when, as its managed fields tell.
+// Reads from an object's managedFields who wrote it and when.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
 import { annotationManager } from "./field-managers.ts";
@@ -6,7 +6,7 @@ import { annotationManager } from "./field-managers.ts";
 const secondsAt = (value: Json, ...path: readonly string[]): number =>
   Math.trunc((Date.parse(textAt(value, ...path)) || 0) / 1_000);
 
-/** Kubernetes' own reports on an object are no changes of it, and who applies it keeps notes under a second name. */
+/** Leaves out status updates, which are not changes, and the second manager that holds the last-applied annotation. */
 const writesOf = (object: JsonObject): readonly Json[] =>
   listAt(object, "metadata", "managedFields").filter(
     (one) => textAt(one, "subresource") !== "status" && textAt(one, "manager") !== annotationManager,
@@ -23,14 +23,14 @@ export interface Writer {
   readonly request: string | null;
 }
 
-/** Whose a field of the specification is, for what is written without a time, as `scale` is; null where it is nobody's, or several have it. */
+/** Returns the manager of a spec field, for writes without a time such as `scale`. null if it has none or several. */
 export function ownerOf(object: JsonObject, field: string): string | null {
   const owners = writesOf(object).filter((one) => Object.hasOwn(mapAt(one, "fieldsV1", "f:spec"), `f:${field}`));
   const [first, ...others] = new Set(owners.map((one) => textAt(one, "manager")));
   return others.length > 0 ? null : first || null;
 }
 
-/** The one who wrote it after that second; nobody where it was none, or several. */
+/** Returns who wrote the object after that second. `by` is null if nobody or several did. */
 export function writerSince(object: JsonObject, seconds: number): Writer {
   const later = writesOf(object).filter((one) => secondsAt(one, "time") > seconds);
   const [first] = later;

@@ -1,4 +1,4 @@
-// An object as YAML for people to read and compare; never parsed again and never sent.
+// Renders an object as YAML for people to read and compare. The text is never parsed or sent.
 import { isJsonObject, type Json, type JsonObject, listAt } from "../core/json/json.ts";
 import { maskFields } from "../core/secrets/secret-fields.ts";
 import { visible, visibleLines } from "../core/text/visible.ts";

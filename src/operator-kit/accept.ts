@@ -1,8 +1,8 @@
-// Whether a command is accepted, and what the resource is after it. Pure.
+// Decides whether an operator accepts a command, and computes the resource's next state. Pure.
 import { type Kept, noStart } from "./kept.ts";
 import { type Command, isUnderWay } from "./protocol.ts";
 
-/** Only for telling the bot what became of them: the generation is what keeps an old command from running again. */
+/** The history only reports outcomes to the bot. The generation is what keeps an old command from running again. */
 const mostCommands = 50;
 
 /** null for a command that was seen before. */

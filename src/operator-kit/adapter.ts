@@ -1,4 +1,4 @@
-// An operator for a known platform, as `countersign operator` runs it.
+// The interface of a ready-made operator for one platform, which `countersign operator` runs.
 import type { JsonObject } from "../core/json/json.ts";
 import type { Operator } from "./operator.ts";
 
@@ -6,11 +6,11 @@ export interface Adapter {
   /** The operator's name in its manifest, and on the command line. */
   readonly name: string;
   readonly title: string;
-  /** As its operator's. The manifest is printed without any credential at hand. */
+  /** The same as its operator's, so that the manifest can be printed without credentials. */
   readonly type: string;
   readonly specSchema: JsonObject;
   /** The environment variables that it reads, each with what it holds. */
   readonly variables: Readonly<Record<string, string>>;
-  /** Calls nothing. Throws a sentence that names a missing variable. */
+  /** Makes no network call. Throws an error that names a missing variable. */
   open(named: (variable: string) => string | undefined): Operator;
 }

@@ -1,4 +1,4 @@
-// Moves one run a step on: starts it, asks how it stands, or ends it. The only caller of an operator's three functions.
+// Advances one run by a step: starts it, polls it or ends it. The only caller of an operator's three functions.
 
 import type { Clock } from "../core/ports/clock.ts";
 import { oneLine } from "../core/text/one-line.ts";
@@ -25,7 +25,7 @@ export async function advance(serving: Serving, kept: Kept): Promise<void> {
   if (!needsWork(kept)) return;
   const { handle } = kept.start;
   if (handle === null) return start(serving, kept);
-  // Looked at first: a platform may refuse to cancel what has ended.
+  // Polls first: a platform may refuse to cancel a run that has ended.
   const now = await observe(serving, kept, handle);
   if (now !== null && needsWork(now) && now.status !== "active") await end(serving, now, handle);
 }
@@ -45,7 +45,7 @@ async function start(serving: Serving, seen: Kept): Promise<void> {
   const got = await called(serving, held, (resource, call) => serving.operator.apply(resource, { ...call, isRepeat }));
   const after = await changeRun(serving, held, (kept) => {
     if (got.kind === "started") return { ...kept, doubt: "", start: { ...kept.start, handle: got.handle } };
-    // A refused repeat says nothing about the attempt before it.
+    // A refused retry says nothing about the attempt before it.
     if (got.kind !== "refused" || isRepeat) return { ...kept, doubt: words(got.says) };
     return withRun(kept, { runtime: "failed", says: `It did not start: ${words(got.says)}` });
   });
@@ -77,7 +77,7 @@ async function end(serving: Serving, seen: Kept, handle: Handle): Promise<void> 
   });
 }
 
-/** Only while it is the same run, and under way: a late answer changes nothing. */
+/** Changes the run only while it is the same one and still in progress, so a late answer changes nothing. */
 function changeRun({ shelf }: Serving, seen: Kept, step: (kept: Kept) => Kept | null): Promise<Kept | null> {
   return shelf.change(seen, (kept) => {
     const next = kept.run?.key === seen.run?.key && needsWork(kept) ? step(kept) : null;

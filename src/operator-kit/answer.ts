@@ -1,4 +1,4 @@
-// An operator's answers to the bot's two queries.
+// Answers the bot's `get` and `list` queries for an operator.
 import type { JsonObject } from "../core/json/json.ts";
 import { needsWork, type Serving } from "./advance.ts";
 import type { Kept } from "./kept.ts";
@@ -8,7 +8,7 @@ import { isName, type Place, type Row, type State } from "./protocol.ts";
 const freshWithinMs = 4_000;
 
 export interface Answering extends Serving {
-  /** Never rejects. Joins the step that is under way for this resource, if there is one. */
+  /** Advances the resource's run, or joins the step that is in progress for it. Never rejects. */
   readonly move: (kept: Kept) => Promise<void>;
 }
 
@@ -21,7 +21,7 @@ export async function answerTo(query: JsonObject, answering: Answering): Promise
   return { error: "the query is not understood" };
 }
 
-/** Of a run under way, the platform is asked first. */
+/** For a run in progress, polls the platform first. */
 async function stateOf(place: Place, { shelf, move, clock }: Answering): Promise<State> {
   const seen = await shelf.read(place);
   if (!needsWork(seen)) return told(seen);

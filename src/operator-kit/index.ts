@@ -1,4 +1,4 @@
-// `countersign/operator-kit`: all that the author of an operator imports.
+// The public API of `countersign/operator-kit`, for authors of operators.
 
 import type { BrokerAddress } from "../core/ports/broker.ts";
 import type { Log } from "../core/ports/log.ts";

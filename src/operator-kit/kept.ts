@@ -1,4 +1,5 @@
-// What the kit keeps of each resource in its bucket. It outlives the process and the stream's duplicate window.
+// Stores the state of an operator's resources in its NATS bucket.
+// The state outlives the process and the stream's duplicate window.
 
 import { readJson } from "../core/json/read-json.ts";
 import type { Broker } from "../core/ports/broker.ts";
@@ -6,10 +7,10 @@ import type { Handle } from "./operator.ts";
 import type { Place, State } from "./protocol.ts";
 
 export type Kept = State & {
-  /** Of the current run. */
+  /** The start of the current run. */
   readonly start: {
     readonly startedAt: number;
-    /** Counted before each call of `apply`: the intent. */
+    /** Incremented before each call of `apply`, to record the intent. */
     readonly attempts: number;
     /** Until then an attempt may still be under way, in this process or another. */
     readonly heldUntil: number;
@@ -19,12 +20,15 @@ export type Kept = State & {
 
 export const noStart: Kept["start"] = { startedAt: 0, attempts: 0, heldUntil: 0, handle: null };
 
-/** The resources of one type. */
+/** The store for the resources of one type. */
 export interface Shelf {
   read(place: Place): Promise<Kept>;
-  /** Of one workspace, or of all. Deleted ones stay, so that an old command finds another generation. */
+  /** Lists one workspace, or all for null. Deleted resources stay, so that an old command finds another generation. */
   all(workspace: string | null): Promise<readonly Kept[]>;
-  /** By compare-and-set: `step` runs again when somebody else wrote first. null, also as the answer: nothing is written. */
+  /**
+   * Updates by compare-and-set: `step` runs again when somebody else wrote first. If it returns null, nothing is
+   * written and the result is null.
+   */
   change(place: Place, step: (kept: Kept) => Kept | null): Promise<Kept | null>;
 }
 

@@ -1,4 +1,4 @@
-// The names that an operator of the kit has in NATS, and the manifest that registers it under them.
+// Builds an operator's NATS stream, subject and bucket names, and the manifest that registers it.
 import type { JsonObject } from "../core/json/json.ts";
 import type { Operator } from "./operator.ts";
 import { isName } from "./protocol.ts";
@@ -23,7 +23,7 @@ export interface Described {
   readonly operators: readonly Typed[];
 }
 
-/** Throws a sentence that names what is wrong. */
+/** Throws an error that says which name is wrong. */
 export function checkNames({ name, operators }: Described): void {
   const types = operators.map(({ type }) => type);
   const wrong = [name, ...types].find((one): boolean => !isName(one));

@@ -1,4 +1,4 @@
-// What an operator is: three functions for each type of resource. The kit does the rest.
+// The interface of an operator: three functions for each type of resource. The kit does the rest.
 import type { JsonObject } from "../core/json/json.ts";
 
 export interface Resource {
@@ -8,7 +8,7 @@ export interface Resource {
   readonly spec: JsonObject;
 }
 
-/** What the outside platform calls a run, such as `{ runId }`. The kit stores it. */
+/** The outside platform's identifier of a run, such as `{ runId }`. The kit stores it. */
 export type Handle = JsonObject;
 
 export interface Call {
@@ -25,7 +25,7 @@ export interface ApplyCall extends Call {
   readonly isRepeat: boolean;
 }
 
-/** Surely not done. */
+/** The call certainly had no effect. */
 export interface Refused {
   readonly kind: "refused";
   readonly says: string;
@@ -43,7 +43,7 @@ export type Runtime = (typeof runtimes)[number];
 export interface Observed {
   readonly kind: "observed";
   readonly runtime: Runtime;
-  /** In the platform's words: why it failed, or where it stands. */
+  /** The platform's own message: why the run failed, or its status. */
   readonly says?: string;
   /** Shown with the resource: the run's id, its page, the rows that it wrote. */
   readonly metadata?: Readonly<Record<string, string>>;

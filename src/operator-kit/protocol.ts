@@ -1,4 +1,5 @@
-// What bot and operator say to each other, version 1. docs/integrations/operator-kit.md describes it for operators in other languages.
+// The messages between the bot and an operator, protocol version 1.
+// docs/integrations/operator-kit.md describes it for operators in other languages.
 
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
@@ -6,7 +7,10 @@ import { runtimes } from "./operator.ts";
 
 export const protocol = "countersign.operator/v1";
 
-/** Of operators, types, workspaces and resources, as DataOS has it. None holds a dot, so each is one token of a subject or key. */
+/**
+ * Checks a name of an operator, type, workspace or resource by DataOS's rules. No name has a dot, so each is one token
+ * of a subject or key.
+ */
 export const isName = (text: unknown): text is string =>
   typeof text === "string" && text.length <= 48 && /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/.test(text);
 
@@ -24,7 +28,7 @@ export type Status = (typeof statuses)[number];
 export type Envelope = { readonly protocol: typeof protocol; readonly operator: string; readonly type: string };
 export type Place = { readonly workspace: string; readonly name: string };
 
-/** What a resource's manifest says of it. */
+/** The fields that a resource's manifest declares. */
 export type Declared = {
   readonly version: string;
   readonly owner: string;
@@ -42,16 +46,16 @@ export type Command = Envelope &
     readonly after: string;
     /** In ms. An operator that was down for long must not act on what was approved back then. */
     readonly expiresAt: number;
-    /** Of `apply`. */
+    /** Only for `apply`. */
     readonly resource?: Declared;
-    /** Of `delete`: forget the resource without stopping its run. */
+    /** Only for `delete`: forget the resource without stopping its run. */
     readonly force?: boolean;
   };
 
 export const commandLifeMs = 15 * 60_000;
 
 export type Run = {
-  /** Of the command that started it. */
+  /** The key of the command that started it. */
   readonly key: string;
   readonly runtime: KnownRuntime;
   readonly says: string;
@@ -71,7 +75,7 @@ export type State = Place & {
   readonly doubt: string;
 };
 
-/** Of the answer to the query `list`. */
+/** One row of the answer to the query `list`. */
 export type Row = Place & {
   readonly version: string;
   readonly owner: string;

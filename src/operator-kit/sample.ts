@@ -1,4 +1,5 @@
-// A sample operator: it pretends to export a table. All that it knows of a run is in the run's handle, but for a stop.
+// A sample operator that pretends to export a table.
+// A run's handle holds all of its state, except whether it was stopped.
 import { at, numberAt, textAt } from "../core/json/json.ts";
 import type { Adapter } from "./adapter.ts";
 import type { Operator } from "./operator.ts";

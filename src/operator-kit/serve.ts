@@ -1,4 +1,4 @@
-// Serves an operator on a broker: takes commands, answers queries, and keeps looking at the runs that are under way.
+// Serves an operator on a broker: consumes commands, answers queries and polls the runs in progress.
 
 import { severalAtOnce } from "../core/async/several-at-once.ts";
 import type { Broker } from "../core/ports/broker.ts";
@@ -96,7 +96,7 @@ export async function serveOn(on: ServedOn): Promise<Served> {
 }
 
 interface Steps {
-  /** Under way in this process: one for each command at most. */
+  /** The steps in progress in this process: at most one for each command. */
   readonly steps: Map<string, Promise<void>>;
   readonly signal: AbortSignal;
   readonly failed: (error: unknown) => void;

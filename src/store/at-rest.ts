@@ -1,4 +1,4 @@
-// The store of a bot that does not run, looked at without opening it for writing: nothing is migrated, made or changed.
+// Reads the SQLite store of a stopped bot without opening it for writing. Nothing is migrated, created or changed.
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import type { Row } from "./messages.ts";
 import type { AuditHead } from "./under-way.ts";
 
-/** Whether a living process holds the data directory. Only asks: a lock of its own would keep a bot from starting. */
+/** Whether a live process holds the data directory. Takes no lock, which would keep a bot from starting. */
 export function isInUse(directory: string): boolean {
   const file = join(directory, "store.lock");
   if (!existsSync(file)) return false;
@@ -27,7 +27,7 @@ export function hasStore(directory: string): boolean {
   return existsSync(join(directory, "store.db"));
 }
 
-/** A store that is another user's, or can't be written, and on which no bot runs: a snapshot or a copy. */
+/** Whether it is a snapshot or a copy: no bot runs on it, and it is read-only or another user's. */
 export function isSnapshot(directory: string): boolean {
   if (!hasStore(directory) || isInUse(directory)) return false;
   return !may(directory, constants.W_OK) || statSync(join(directory, "store.db")).uid !== process.getuid?.();
@@ -48,8 +48,8 @@ function mustBeReadable(file: string): void {
 }
 
 /**
- * SQLite shares an index of the journal in a file beside it, even with whoever only reads. In a snapshot it makes none: there the index is
- * in memory, nothing is locked, and what only the journal holds is read all the same.
+ * SQLite keeps its WAL index in a file next to the database, even for readers. For a snapshot it must create none: the
+ * index is in memory, nothing is locked, and data that is only in the WAL is still read.
  */
 function openAtRest(directory: string): DatabaseSync {
   const file = join(directory, "store.db");
@@ -62,13 +62,13 @@ function openAtRest(directory: string): DatabaseSync {
   return database;
 }
 
-/** How many records the log holds, and the newest one's hash; null where there is no store, or nothing was ever written into it. */
+/** The audit log's size and newest hash; null if there is no store, or its log is empty. */
 export function storedHead(directory: string): AuditHead | null {
   const row = storedRow(directory, "audit_head", "SELECT size, hash FROM audit_head WHERE id = 1");
   return row === null || row.size === 0 ? null : { size: Number(row.size), hash: String(row.hash) };
 }
 
-/** Whether anything was ever asked for on it. */
+/** Whether the store holds any request. */
 export function hasRequests(directory: string): boolean {
   return storedRow(directory, "requests", "SELECT id FROM requests LIMIT 1") !== null;
 }

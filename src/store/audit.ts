@@ -1,4 +1,4 @@
-// The audit log's rows: appended under a compare-and-set of the head's own row, and changed only by pruning.
+// Stores the audit log. Records are appended by compare-and-set on the head row, and changed only by pruning.
 
 import type { AuditReads, StoredLine } from "../core/ports/store.ts";
 import type { AuditEvent, AuditFilter, AuditRecord } from "../core/records/audit.ts";
@@ -6,7 +6,7 @@ import type { Database } from "./dialect.ts";
 import type { Statement } from "./messages.ts";
 import type { AuditHead, Transaction } from "./under-way.ts";
 
-/** Chains an event to the log: `recordOf` and `lineOf` of `audit/chain.ts`, handed in by whoever composes. */
+/** Chains an event to the log: `recordOf` and `lineOf` of `audit/chain.ts`, supplied at start-up. */
 export type SealRecord = (
   event: AuditEvent,
   previous: AuditHead,
@@ -30,7 +30,7 @@ export async function append(
   return record;
 }
 
-/** Written out, since every event passes here: compiling a query costs more than running it. */
+/** Plain SQL, since every event passes here and compiling a query costs more than running it. */
 function appending(record: AuditRecord, line: string, head: AuditHead): readonly Statement[] {
   return [
     {
@@ -46,7 +46,7 @@ function appending(record: AuditRecord, line: string, head: AuditHead): readonly
   ];
 }
 
-/** In place of a code, of what was pruned: a word that no event has. */
+/** The `code` column of a pruned record. No event has this code. */
 const prunedCode = "pruned";
 
 export function prune(transaction: Transaction, lines: readonly StoredLine[]): void {

@@ -1,9 +1,9 @@
-// Group commit: statements of several finished transactions, committed together while the next ones gather.
+// Group commit for SQLite: commits several finished transactions together while the next ones collect.
 import { StoreUnavailable } from "../core/ports/store.ts";
 import type { Link } from "./link.ts";
 import type { Statement } from "./messages.ts";
 
-/** So many statements are enough for one commit: more would only make the first wait. */
+/** The limit for one commit. More would only make the first transaction wait. */
 const maxStatements = 2000;
 
 interface Member {
@@ -48,7 +48,7 @@ export class Batches {
   }
 
   async #run(): Promise<void> {
-    // Whoever is ready in this turn of the loop joins.
+    // Transactions that finish in this turn of the event loop join the batch.
     await Promise.resolve();
     while (this.#members.length > 0) {
       const members = this.#take();

@@ -1,4 +1,4 @@
-// The JSON documents of rows.
+// Parses the JSON `body` column of database rows.
 
 export function bodies<T>(rows: readonly { readonly body: string }[]): T[] {
   return rows.map(({ body }) => JSON.parse(body) as T);

@@ -1,4 +1,4 @@
-// Counts of what every process keeps a copy of: a count that moved says that another process changed something.
+// Change counters for the data that every process caches, so that it notices writes by other processes.
 import type { Changes } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";

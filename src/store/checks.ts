@@ -1,11 +1,11 @@
-// What each digest of checks has reported, one row a digest; and the last validations of each dataset, one row a dataset.
+// Stores what each digest of checks has reported, and the last validations of each dataset, one row each.
 
 import { type CheckMemory, rememberedForMs } from "../core/records/check-memory.ts";
 import type { QualityHistory } from "../core/records/quality.ts";
 import type { Database } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 
-/** For people, accounts and datasets each, so that people's runs never push out a scheduled digest. */
+/** The limit applies separately to people, accounts and datasets, so people's runs never evict a scheduled digest. */
 const mostDigests = 500;
 
 type Row = Pick<CheckMemory, "id" | "at"> & { readonly reader: CheckMemory["reader"] | "dataset" };

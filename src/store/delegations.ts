@@ -1,4 +1,4 @@
-// Delegations as rows: made once, ended once.
+// Stores delegations. Each is created once and ended once.
 
 import type { DelegationId } from "../core/ids.ts";
 import type { DelegationReads } from "../core/ports/store.ts";
@@ -21,7 +21,7 @@ export function insertDelegation(transaction: Transaction, delegation: Delegatio
   transaction.wrote.delegations += 1;
 }
 
-/** True when this ended it; false when it had ended before, by time or by somebody, or never was. */
+/** True if this call ended it; false if it had expired, was already ended, or never existed. */
 export async function endDelegation(transaction: Transaction, id: DelegationId, at: number): Promise<boolean> {
   transaction.wrote.delegations += 1;
   const ended = await transaction.database
@@ -35,14 +35,14 @@ export async function endDelegation(transaction: Transaction, id: DelegationId, 
 }
 
 export interface KeptDelegations extends DelegationReads {
-  /** To be called after each commit that touched delegations, before anybody hears of it. */
+  /** Clears the cache. Call it after each commit that touched delegations, before anybody learns of the commit. */
   forget(): void;
 }
 
-/** What other processes commit is seen after so long at the latest; what this one commits, at once. */
+/** Other processes' commits are seen after this time at the latest, and this process's at once. */
 const keptMs = 1_000;
 
-/** Kept for a moment, since every look at a person asks; a question that failed is not kept. */
+/** Caches briefly, since every lookup of a person reads delegations. A failed query is not cached. */
 export function keptDelegations(database: Database): KeptDelegations {
   let kept: { readonly answer: Promise<readonly Delegation[]>; readonly at: number } | null = null;
   const ask = (at: number): Promise<readonly Delegation[]> => {
@@ -55,7 +55,7 @@ export function keptDelegations(database: Database): KeptDelegations {
   };
   return {
     async inForce(now) {
-      // The age counts from the question. One that is asked as of earlier than the last is a new one.
+      // The age counts from the query. A query for an earlier time than the cached one is run again.
       const isYoung = kept !== null && now >= kept.at && now - kept.at < keptMs;
       const all = await (kept !== null && isYoung ? kept.answer : ask(now));
       return all.filter((one) => one.madeAt <= now && one.until > now);

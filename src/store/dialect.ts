@@ -1,4 +1,4 @@
-// Kysely on an errand-runner of ours: it compiles the queries, the database's worker runs them.
+// Connects Kysely to the store's own statement runner: Kysely compiles the queries, and the backend runs them.
 import {
   type CompiledQuery,
   type DatabaseConnection,
@@ -18,7 +18,7 @@ export type Database = Kysely<Tables>;
 /** Runs one statement where it belongs: outside transactions, or within one. */
 export type RunStatement = (statement: Statement) => Promise<StatementResult>;
 
-/** How one database is spoken to: Kysely's parts of its dialect. */
+/** The parts of a Kysely dialect that differ between databases. */
 export type Spoken = Pick<Dialect, "createAdapter" | "createIntrospector" | "createQueryCompiler">;
 
 const sqlite: Spoken = {

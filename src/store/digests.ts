@@ -1,10 +1,10 @@
-// What each person was last told that waits for them, one row a person.
+// Stores each person's last digest of the requests that wait for them, one row per person.
 import type { Digested, DigestReads } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
 import type { Transaction } from "./under-way.ts";
 
-/** True, or false when the row is of another revision than was read: 0 for a person who had none. */
+/** Returns false if the row's revision is not the one that was read (0 for a person without a row). */
 export async function putDigest(transaction: Transaction, next: Digested): Promise<boolean> {
   const { userId, revision, ...body } = next;
   const columns = { revision, quiet: next.requests.length === 0 ? 1 : 0, body: JSON.stringify(body) };

@@ -1,4 +1,4 @@
-// Which faults of the database mean that the store is unavailable, and the sentences for them.
+// Classifies SQLite errors as an unavailable store or a bug, and checks the free disk space.
 import type { WorkerOrders, WorkerReply } from "./messages.ts";
 
 /** SQLite's primary result codes that speak of the disk or the file (sqlite.org/rescode.html). */

@@ -1,4 +1,4 @@
-// Tokens of grants, sealed until they are handed over; what is erased is gone from the file too (secure_delete).
+// Stores grant tokens encrypted until they are handed over. Erasing also wipes them from the file (secure_delete).
 import type { RequestId } from "../core/ids.ts";
 import type { IssuedToken } from "../core/ports/clusters.ts";
 import type { GrantTokenReads, GrantTokenWrites } from "../core/ports/store.ts";
@@ -56,5 +56,5 @@ function erase(transaction: Transaction, request: RequestId): void {
   );
 }
 
-/** What a ciphertext is of: it opens as nothing else that is sealed with the same key. */
+/** The ciphertext's associated data, so that it can't be decrypted as anything else under the same key. */
 export const tokenOf = (request: string): string => `token of ${request}`;

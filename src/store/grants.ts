@@ -1,4 +1,4 @@
-// Grants as rows: the JSON document, and columns for what is searched by.
+// Stores grants: a JSON document per row, plus columns to search by.
 
 import type { GrantReads } from "../core/ports/store.ts";
 import type { Grant } from "../core/records/access.ts";
@@ -14,7 +14,7 @@ export function grantReads(database: Database): GrantReads {
     },
     async list({ states, beneficiaryUserId, limit }) {
       let query = database.selectFrom("grants").select("body");
-      // No state at all matches nothing, and no id is null.
+      // An empty list of states matches nothing, since no id is null.
       if (states !== undefined)
         query = states.length === 0 ? query.where("id", "is", null) : query.where("state", "in", [...states]);
       if (beneficiaryUserId !== undefined) query = query.where("beneficiary", "=", beneficiaryUserId);
@@ -58,6 +58,6 @@ function rowOf(grant: Grant): Tables["grants"] {
 }
 
 function grantOf({ body }: Pick<Tables["grants"], "body">): Grant {
-  // Grants of before tokens were made ahead have none that waits.
+  // Older grants have no `tokenOf`, and no waiting token.
   return { tokenOf: null, ...(JSON.parse(body) as Omit<Grant, "tokenOf">) } as Grant;
 }

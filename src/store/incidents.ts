@@ -1,4 +1,4 @@
-// Incidents, their timelines and their alerts as rows.
+// Stores incidents with their timelines, reports and alerts.
 
 import type { RequestId } from "../core/ids.ts";
 import type { IncidentReads, KnownAlert } from "../core/ports/incidents.ts";

@@ -1,11 +1,11 @@
-// Jobs as rows: what is to be done when, one row per id, and in whose hands it is.
+// Stores jobs, one row per id: what is due when, and which process has claimed it.
 import type { RequestId } from "../core/ids.ts";
 import type { Again, Claim, Job, JobKind, JobReads, StandingJob } from "../core/ports/store.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { JobTableRow } from "./tables.ts";
 import type { Transaction } from "./under-way.ts";
 
-// What every job costs is said in SQL: building these three anew each time took a fifth of the time that a job takes.
+// The three statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
 
 export function putJob(transaction: Transaction, { id, kind, request, dueAt, targets }: Job): void {
   transaction.wrote.jobs += 1;

@@ -1,4 +1,4 @@
-// The key that encrypts sensitive requests: made on first start, kept beside the database, never in it.
+// Loads or creates the key that encrypts sensitive requests. It is kept next to the database, never in it.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { keptOnce } from "../core/files/kept-once.ts";

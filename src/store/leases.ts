@@ -1,4 +1,4 @@
-// Offices that one process holds at a time, each until a moment, so that the death of the holder frees it.
+// Stores named leases that one process holds at a time. A lease expires, so a dead holder frees it.
 import { statementOf } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 
@@ -9,7 +9,7 @@ export interface LeaseQuestion {
   readonly now: number;
 }
 
-/** True when the holder has it until then: nobody had it, its time was over, or it was the holder's already. */
+/** True if the holder has the lease until `until`: it was free, had expired, or was already theirs. */
 export async function takeLease(transaction: Transaction, of: LeaseQuestion): Promise<boolean> {
   const { name, holder, until, now } = of;
   const taken = await transaction.database

@@ -1,4 +1,4 @@
-// What is over and has no document of its own: found by its age, and taken a few rows at a time.
+// Finds and prunes expired rows that retention covers besides requests and audit records, a few at a time.
 
 import { type RawBuilder, sql } from "kysely";
 import type { LeftoverReads, Leftovers } from "../core/ports/pruning.ts";
@@ -15,7 +15,7 @@ const endedDelegations = (before: number) => sql`until < ${before} OR (ended_at 
 
 const unsent = (before: number) => sql`dropped IS NOT NULL AND created_at < ${before}`;
 
-/** The card of a request that has its document is known for as long as that. */
+/** The row of a request's card is kept as long as the request is stored. */
 const sentLong = (before: number) => sql`sent_at < ${before} AND NOT EXISTS (
   SELECT 1 FROM requests WHERE requests.card_channel = sent.channel AND requests.card_ts = sent.ts)`;
 
@@ -41,7 +41,7 @@ export function leftoverReads(database: Database): LeftoverReads {
   };
 }
 
-/** At most so many of each kind; how many there were in all, so that 0 means that none is left. */
+/** Prunes at most `limit` rows of each kind. Returns the total, so 0 means that none is left. */
 export async function pruneLeftovers(transaction: Transaction, before: number, limit: number): Promise<number> {
   const { database } = transaction;
   const gone = async (statement: RawBuilder<unknown>): Promise<number> =>
@@ -62,7 +62,7 @@ export async function pruneLeftovers(transaction: Transaction, before: number, l
   );
 }
 
-/** That the two are of one human stays for ever, whatever ended: what the provider said of them goes. */
+/** Deletes the provider's claims and groups. That account and subject are one human is kept forever. */
 async function emptyLinks(transaction: Transaction, before: number, limit: number): Promise<number> {
   const { database } = transaction;
   const { rows } = await sql<{ body: string }>`
@@ -85,7 +85,7 @@ async function dropDigests(transaction: Transaction, before: number, limit: numb
   return old.length;
 }
 
-/** Of people who have nothing waiting, and had nothing for so long. One row a person: they are looked through. */
+/** Digests of people who have had nothing waiting since `before`. There is one row per person, so all are scanned. */
 async function oldDigests(database: Database, before: number, limit: number): Promise<readonly string[]> {
   const old: string[] = [];
   for (let after = ""; old.length < limit; ) {

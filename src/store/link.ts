@@ -1,4 +1,4 @@
-// The main thread's end of the database's worker: errands with a deadline, so that a hanging disk stops nobody.
+// Sends statements to the SQLite worker thread, with a deadline so that a hanging disk blocks nobody.
 import { Worker } from "node:worker_threads";
 import type { Log } from "../core/ports/log.ts";
 import { StoreUnavailable } from "../core/ports/store.ts";
@@ -10,12 +10,12 @@ export class StoreInUse extends Error {
 }
 
 export interface LinkOptions extends Omit<WorkerOrders, "shared"> {
-  /** An errand unanswered for so long has failed; until the worker answers again, so has every other. */
+  /** A message unanswered for this long has failed. So does every other, until the worker answers again. */
   readonly deadlineMs: number;
   readonly log: Log;
 }
 
-/** Opening may have a journal of a killed process to go through. */
+/** Opening may have to recover the journal of a killed process. */
 const openWithinMs = 15_000;
 
 interface Waiting {
@@ -25,8 +25,8 @@ interface Waiting {
 }
 
 /**
- * Errands are carried out in the order of `send`. A deadline missed ends the epoch: what was sent before is given up
- * and the worker will not begin or go on with it, so nothing is written late except by a commit already under way.
+ * Messages run in the order of `send`. A missed deadline ends the epoch: the worker neither starts nor continues
+ * earlier messages. So nothing is written late, except by a commit that is already in progress.
  */
 export class Link {
   readonly #worker: Worker;
@@ -80,7 +80,7 @@ export class Link {
     throw new StoreUnavailable(`the database under ${options.directory} cannot be opened: ${message}`);
   }
 
-  /** Changes whenever errands were given up: what was begun before is over. */
+  /** Changes whenever messages were abandoned. Transactions begun before are void. */
   get epoch(): number {
     return this.#epoch;
   }
@@ -99,13 +99,13 @@ export class Link {
     });
   }
 
-  /** For tests of a hanging disk: the worker stands still before its next errand, or goes on. */
+  /** For tests of a hanging disk: pauses the worker before its next message, or resumes it. */
   standStill(on: boolean): void {
     Atomics.store(this.#shared, 1, on ? 1 : 0);
     Atomics.notify(this.#shared, 1);
   }
 
-  /** After what was sent. Resolves when the files are closed, or when a hanging worker was given up. */
+  /** Closes after pending messages. Resolves when the files are closed, or a hanging worker was terminated. */
   async close(): Promise<void> {
     this.#closing = true;
     const timer = setTimeout(() => this.#worker.terminate().catch(() => undefined), this.#options.deadlineMs);

@@ -1,4 +1,4 @@
-// Links of accounts to subjects as rows: unique among those that have not ended, which the database itself holds.
+// Stores links between Slack accounts and subjects. The database keeps active links unique.
 import type { LinkReads } from "../core/ports/store.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 import { countChange } from "./changes.ts";

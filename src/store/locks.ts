@@ -1,4 +1,4 @@
-// Locks on targets: all keys or none, where a key also covers what it contains.
+// Stores locks on targets. All keys are taken or none, and a key also covers everything below it.
 import type { RequestId } from "../core/ids.ts";
 import { statementOf } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
@@ -13,7 +13,7 @@ export function conflicts(one: string, other: string): boolean {
   return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
 }
 
-/** Who else holds something that one of the keys needs: of the first such key in the order asked for; or null. */
+/** The other owner that blocks the first conflicting key, in the order given; or null. */
 export function holderOf(keys: readonly string[], owner: string, held: readonly HeldLock[]): string | null {
   for (const key of keys) {
     const lock = held.find((candidate) => candidate.owner !== owner && conflicts(key, candidate.key));
@@ -23,8 +23,8 @@ export function holderOf(keys: readonly string[], owner: string, held: readonly 
 }
 
 /**
- * Every held lock is read: there are as many as objects being written just now. Between that and the insertion nothing
- * comes, as transactions run one after another; the same key twice is refused by the table itself.
+ * Reads all held locks: there are only as many as objects being written. Nothing comes between the read and the insert,
+ * since transactions run one at a time. The table itself rejects a duplicate key.
  */
 export async function takeLocks(
   transaction: Transaction,

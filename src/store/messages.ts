@@ -1,4 +1,4 @@
-// What the main thread and the database's worker say to each other.
+// Types of the messages between the main thread and the SQLite worker thread.
 
 export type SqlValue = null | number | string | bigint | Uint8Array;
 
@@ -21,7 +21,7 @@ export interface Errand {
 
 export interface NumberedErrand extends Errand {
   readonly id: number;
-  /** An errand of an earlier epoch was given up by whoever sent it: it is not run, and never committed. */
+  /** A message of an earlier epoch was abandoned by its sender. It is not run, and never committed. */
   readonly epoch: number;
 }
 
@@ -49,7 +49,7 @@ export interface WorkerOrders {
   /** No transaction begins with less free space than this. */
   readonly minFreeBytes: number;
   readonly busyTimeoutMs: number;
-  /** Shared: [0] the epoch, [1] non-zero makes the worker stand still, for tests of a hanging disk. */
+  /** Shared: [0] is the epoch; a non-zero [1] pauses the worker, for tests of a hanging disk. */
   readonly shared: SharedArrayBuffer;
   /** Makes the disk full at so many pages, for tests. */
   readonly maxPages: number | null;

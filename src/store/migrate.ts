@@ -1,4 +1,4 @@
-// Brings a database to the newest tables: applies what is missing of the list, each migration whole or not at all.
+// Applies the pending migrations to the SQLite database, each in its own transaction.
 import type { Link } from "./link.ts";
 
 export interface Migration {
@@ -10,7 +10,7 @@ export interface Migration {
 
 export interface Migrating {
   readonly now: number;
-  /** Throws with a sentence where tables that are there could not be written anew. */
+  /** Throws a readable error if there is too little space to rewrite the existing tables. */
   readonly mustHaveRoom: () => void;
 }
 
@@ -45,7 +45,7 @@ export async function migrate(link: Link, list: readonly Migration[], { now, mus
   }
 }
 
-/** Throws when a newer version was here. */
+/** Throws if a newer version has migrated the database. */
 export function checkKnown(applied: ReadonlySet<string>, list: readonly Migration[]): void {
   const known = new Set(list.map((migration) => migration.name));
   const unknown = [...applied].filter((name) => !known.has(name));

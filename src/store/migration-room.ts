@@ -1,10 +1,10 @@
-// A new version may write each table anew: whether the disk has room for that is known before anything is begun.
+// Checks before a migration that the disk has enough space to rewrite every table.
 import { statfsSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 const mib = 1024 * 1024;
 
-/** Throws where less is free than the store takes now. */
+/** Throws if less space is free than the store takes now. */
 export function mustHaveRoom(directory: string, freeBytes = freeIn(directory)): void {
   const needed = ["store.db", "store.db-wal"].reduce((sum, file) => sum + sizeOf(join(directory, file)), 0);
   if (freeBytes >= needed) return;

@@ -1,4 +1,4 @@
-// The mark in a data directory whose store lies in a database: whoever starts without that would begin a second history.
+// Marks a data directory whose store moved to PostgreSQL, so that a start without it begins no second history.
 import { closeSync, existsSync, fsyncSync, openSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -7,23 +7,25 @@ import { hasStore, storedHead } from "./at-rest.ts";
 
 const markName = "store.moved";
 
-/** Where the store lies, such as `db.example.com:5432/countersign`; null where it is the directory's own, or there is none yet. */
+/**
+ * Where the store is, such as `db.example.com:5432/countersign`; null if it is in the directory, or there is none yet.
+ */
 export function movedTo(directory: string): string | null {
   const mark = join(directory, markName);
   if (existsSync(mark)) return readFileSync(mark, "utf8").trim();
-  // An earlier version only renamed it. One that was put back since is a store like any other.
+  // An earlier version only renamed the file. A file that was put back since is an ordinary store.
   const isRenamed = movedFile(directory) !== null && !hasStore(directory);
   return isRenamed ? "a PostgreSQL database" : null;
 }
 
-/** The name that the store has there since it was moved, the last time where that was several times; null where it never lay there. */
+/** The name that the SQLite file got at its latest move; null if it was never moved. */
 export function movedFile(directory: string): string | null {
   return lastOf(directory, "store.db.moved")?.name ?? null;
 }
 
 /**
- * Durable when it returns, and killed in between it is marked or not. Doing it again finishes it. Answers with the name that the file has
- * now, where there was one still.
+ * Durable when it returns. After a crash it is either marked or not, and calling it again finishes the job. Returns the
+ * file's new name, if there still was a file.
  */
 export function markMoved(directory: string, where: string): string | null {
   keptOnce(join(directory, markName), { mode: 0o600, make: () => `${where}\n` });
@@ -37,7 +39,9 @@ export function markMoved(directory: string, where: string): string | null {
   return aside;
 }
 
-/** Never over another one, which may be all that there is of a history. Nobody goes back to a store without records: it is named as that. */
+/**
+ * Never overwrites another file, which may be the only copy of a history. A store without records is named as empty.
+ */
 function setAside(directory: string): string {
   const file = join(directory, "store.db");
   const name = storedHead(directory) === null ? "store.db.empty" : "store.db.moved";
@@ -48,7 +52,7 @@ function setAside(directory: string): string {
   return aside;
 }
 
-/** What a killed process left beside the file would be lost to it, and be taken for the journal of the next store.db. */
+/** Merges a WAL left by a killed process. Otherwise the file would lose it, and the next store.db would adopt it. */
 function takeJournalIn(file: string): void {
   const database = new DatabaseSync(file);
   try {

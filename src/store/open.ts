@@ -1,4 +1,4 @@
-// Opens the store of a data directory: one process, one file, everything durable when it says so.
+// Opens the SQLite store of a data directory: one process, one file, and durable commits.
 import { chmodSync, mkdirSync } from "node:fs";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
@@ -18,13 +18,13 @@ export interface OpenStoreOptions extends StoreOptions {
   readonly directory: string;
   readonly random: RandomBytes;
   readonly log: Log;
-  /** A disk that does not answer for so long is taken for gone. Default 2,500. */
+  /** A disk that does not answer for this long counts as unavailable. Default 2,500. */
   readonly deadlineMs?: number;
   /** No transaction begins with less free space. Default 64 MiB. */
   readonly minFreeBytes?: number;
   /** For tests of a full disk: the database may not grow over so many pages. */
   readonly maxPages?: number;
-  /** For tests of a hanging disk: handed the word that, when not zero, makes the database's thread stand still. */
+  /** For tests of a hanging disk: receives a function that pauses and resumes the database's thread. */
   readonly onHangSwitch?: (hang: (on: boolean) => void) => void;
 }
 

@@ -1,4 +1,4 @@
-// What became of a message in hand: claimed, sent, put off or given up.
+// Updates the state of outbox messages: claimed, sent, postponed or dropped.
 
 import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
 import type { SentMessage } from "../core/records/outbox.ts";
@@ -6,7 +6,7 @@ import { type Database, statementOf } from "./dialect.ts";
 import type { Statement } from "./messages.ts";
 import type { Transaction, Writes } from "./under-way.ts";
 
-/** Counted and changed in one statement each, under the lane: nothing comes in between. */
+/** One statement counts and one updates, under the write lock, so nothing comes in between. */
 async function claimRows(
   transaction: Transaction,
   ids: readonly number[],
@@ -54,7 +54,7 @@ export function outboxMarks(database: Database, writer: Writes, { holder, exclus
         transaction.later(statementOf(remember.compile()));
         if (living) transaction.later(statementOf(newer.compile()));
         if (again === undefined) return;
-        // It stands in Slack: from now on the row is a later message.
+        // It is posted in Slack, so from now on the row is a later update.
         const once = { due_at: again.at, created_at: again.at, attempts: 0, claimed_until: 0, doubt_until: again.at };
         const doubted = newerOf(database, sent.key, { doubt_until: again.at }).where("id", ">", again.row);
         const kept = database.updateTable("outbox").set(once).where("id", "=", again.row);
@@ -82,7 +82,7 @@ export function outboxMarks(database: Database, writer: Writes, { holder, exclus
   };
 }
 
-/** Lines that were gathered stand in the one message, each under its own key: threads are begun by any of them. */
+/** Batched lines share one Slack message, each under its own key, so that any of them can start a thread. */
 function othersSent(ids: readonly number[], { channelId, ts, sentAt }: SentMessage): Statement {
   return {
     sql: `INSERT INTO sent (key, channel, ts, sent_at)
@@ -92,7 +92,7 @@ function othersSent(ids: readonly number[], { channelId, ts, sentAt }: SentMessa
   };
 }
 
-/** The row that took the place of one of this living message while that was in hand. */
+/** Updates the row that replaced this living message's row while that was being sent. */
 function newerOf(
   database: Database,
   key: string,
@@ -103,7 +103,7 @@ function newerOf(
 
 export interface OutboxOptions {
   readonly holder: string;
-  /** Nobody else can have this store open: whoever has a claim besides the holder is dead. */
+  /** No other process can have this store open, so any other claim holder is dead. */
   readonly exclusive: boolean;
   readonly now: () => number;
 }

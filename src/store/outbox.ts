@@ -1,4 +1,4 @@
-// Messages on their way to Slack: put with what causes them, sent later, remembered by key.
+// The outbox of Slack messages: stored in the transaction that causes them, sent later, and remembered by key.
 import { type RawBuilder, sql } from "kysely";
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
@@ -7,14 +7,13 @@ import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
 import type { Transaction, Writes } from "./under-way.ts";
 
-/** So many go in one statement. */
+/** Messages per statement. */
 const together = 16;
 
 /**
- * What one transaction puts, in its order. A living message takes the place of its own row that was not sent yet, under a new
- * id: a sender that has the older one in hand marks that one, and the newer is still sent. Place and claim stay: were the
- * newer sent by another process meanwhile, the older could arrive in Slack after it, and stay. So does the doubt whether an
- * earlier one may still arrive.
+ * Stores one transaction's messages in order. A living (updatable) message replaces its own unsent row under a new id.
+ * A sender that holds the older row marks only that one, so the newer is still sent. The position and claim stay: if
+ * another process sent the newer meanwhile, the older could reach Slack last and stay. `doubt_until` stays too.
  */
 export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
   const rows = newestForms(messages);
@@ -48,13 +47,13 @@ function putSome(transaction: Transaction, messages: readonly OutboxMessage[], n
   );
 }
 
-/** Of a living message only the form that was put last, where its first one was. */
+/** Keeps only the last version of each living message, at the position of its first. */
 function newestForms(messages: readonly OutboxMessage[]): readonly OutboxMessage[] {
   const lines = Map.groupBy(messages.entries(), ([index, { key, living }]) => (living ? key : index));
   return [...lines.values()].flatMap((forms) => forms.at(-1)?.[1] ?? []);
 }
 
-/** Their requests are then among the unplaced ones. */
+/** Forgets where pending requests' cards are posted, so that `unplaced` returns those requests. */
 export function forgetCards(transaction: Transaction): void {
   transaction.later({
     sql: "DELETE FROM sent WHERE (channel, ts) IN (SELECT card_channel, card_ts FROM requests WHERE state = 'pending')",
@@ -100,10 +99,7 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
   };
 }
 
-/**
- * The channels are found by jumping from one to the next in the index, so that a line of many thousand costs no more than its
- * first rows.
- */
+/** Finds the channels by skipping through the index, so a backlog of thousands costs no more than its first rows. */
 function firstOfEachChannel(now: number, perChannel: number, leftOut: readonly string[]): RawBuilder<OutboxTableRow> {
   const others = leftOut.length === 0 ? sql`` : sql`AND channels.channel NOT IN (${sql.join(padded(leftOut))})`;
   return sql<OutboxTableRow>`

@@ -1,4 +1,4 @@
-// Which incidents retention may delete, and their deletion with all that belongs to them.
+// Finds the incidents that retention may delete, and deletes them with all their rows.
 
 import { sql } from "kysely";
 import type { OldIncident } from "../core/ports/pruning.ts";

@@ -1,11 +1,11 @@
-// Requests whose document is to go, or went: which are old enough, and what is left of one.
+// Finds the requests that are old enough to prune, and replaces each with a stub.
 import type { RequestId } from "../core/ids.ts";
 import type { OldRequest, PrunedRequest, PrunedRequestReads } from "../core/ports/pruning.ts";
 import { endStates } from "../core/records/request.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 
-/** No state of a request. */
+/** Not a state that any request has. */
 const prunedState = "pruned";
 
 export function prunedRequestReads(database: Database): PrunedRequestReads {
@@ -28,7 +28,7 @@ export function prunedRequestReads(database: Database): PrunedRequestReads {
   };
 }
 
-/** What is alive holds its request: a grant that has not ended, a review that is due, anything that is still to be done. */
+/** Skips requests that are still in use: by a grant that has not ended, an open review, a job or a token. */
 async function overIn(
   database: Database,
   of: Parameters<PrunedRequestReads["over"]>[0],
@@ -54,7 +54,7 @@ async function overIn(
   return rows.map(({ id, created_at, body }) => ({ id: id as RequestId, createdAt: created_at, body }));
 }
 
-/** Its grant, reviews, runs and schedule go with it; whoever has it in hand finds that it was changed. */
+/** Also deletes its grant, reviews, runs and schedule. The revision goes up, so a concurrent writer notices. */
 export function pruneRequest(transaction: Transaction, left: PrunedRequest): void {
   const { database } = transaction;
   const change = database

@@ -1,4 +1,4 @@
-// Prunings as rows: each stands here from its record on, until the last of its words is gone.
+// Tracks each pruning of the audit log, from its record until all of its content is deleted.
 import type { PruningReads } from "../core/ports/pruning.ts";
 import type { Database } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";

@@ -1,4 +1,4 @@
-// Requests as rows: the JSON document, and columns for what is searched by.
+// Stores requests: a JSON document per row, plus columns to search by.
 
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
@@ -47,7 +47,7 @@ export function requestReads(database: Database, key: Uint8Array): RequestReads 
   };
 }
 
-/** Nothing is read of those whose card stands where they say, and they are nearly all. */
+/** Open requests whose card is not known to be posted. Nearly all cards are, and those requests are not read. */
 function unplaced(database: Database, after: Pick<Request, "createdAt" | "id"> | null) {
   const open = database
     .selectFrom("requests")
@@ -110,7 +110,7 @@ export async function replaceRequest(
   return true;
 }
 
-/** The names by which `object` finds it; an empty list in SQL is not something that both databases know. */
+/** Indexes the names that the `object` filter finds it by. Avoids an empty SQL list, which is not portable. */
 function nameObjects(transaction: Transaction, request: Request): void {
   const db = transaction.database;
   const objects = objectsOf(request);
@@ -163,8 +163,8 @@ function requestOf(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): R
 }
 
 /**
- * Of several states the newest of each are read from the index and then the newest of all: with one list of states thousands would
- * be read and sorted to show fifty.
+ * With several states, takes the newest of each from the index, then the newest of those. One query for all states
+ * would read and sort thousands of rows to show fifty.
  */
 function newest(database: Database, filter: RequestFilter) {
   const [first, ...others] = new Set(filter.states);
@@ -187,7 +187,7 @@ function newest(database: Database, filter: RequestFilter) {
 function matching(database: Database, filter: Omit<RequestFilter, "limit">) {
   let query = database.selectFrom("requests").where("pruned", "is", null);
   if (filter.states !== undefined) {
-    // No state at all matches nothing, and no id is null.
+    // An empty list of states matches nothing, since no id is null.
     query = filter.states.length === 0 ? query.where("id", "is", null) : query.where("state", "in", [...filter.states]);
   }
   if (filter.requesterUserId !== undefined) query = query.where("requester", "=", filter.requesterUserId);

@@ -1,4 +1,4 @@
-// Reviews as rows: the JSON document, and columns for what is searched by.
+// Stores break-glass reviews: a JSON document per row, plus columns to search by.
 
 import type { ReviewFilter, ReviewReads } from "../core/ports/store.ts";
 import type { Review } from "../core/records/break-glass.ts";

@@ -1,4 +1,4 @@
-// Runs, the results of their steps and schedules as rows: the JSON document, and columns for what is searched by.
+// Stores runbook runs, their step results and schedules: a JSON document per row, plus columns to search by.
 
 import type { RunReads, ScheduleReads } from "../core/ports/procedures.ts";
 import type { Tx } from "../core/ports/store.ts";

@@ -1,4 +1,4 @@
-// The key that sensitive requests are encrypted with is remembered by its fingerprint: another one in its place is noticed at the start.
+// Stores the fingerprint of the key that encrypts requests, so that a different key is noticed at start-up.
 import { createHash } from "node:crypto";
 import {
   acceptedKeys,
@@ -26,9 +26,9 @@ export type Send = (statements: readonly Statement[]) => Promise<readonly Statem
 const page = 100;
 
 /**
- * The key; a store that remembers none makes it, or takes the one that is there. It is remembered once it opens all that waits: while
- * anything waits for another one, that one can still be put back. Throws when the store was written with another one, or it is lost,
- * unless a person accepted a new one.
+ * Returns the key. A store without a fingerprint creates a key or adopts the existing file. The fingerprint is saved
+ * only once the key decrypts all waiting values, so that the right key can still be restored. Throws if the key differs
+ * or is lost, unless a person accepted a new one.
  */
 export async function keyOfStore(send: Send, place: KeyPlace): Promise<Uint8Array> {
   const { directory, random, log } = place;
@@ -44,7 +44,7 @@ export async function keyOfStore(send: Send, place: KeyPlace): Promise<Uint8Arra
     });
     return key;
   }
-  // Of replicas that begin a database together the first one's counts.
+  // If replicas initialize a database together, the first one's key wins.
   const otherwise = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
   const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${otherwise}`;
   await send([{ sql, params: [mine] }]);
@@ -73,7 +73,7 @@ async function fingerprintIn(send: Send): Promise<string | null> {
   return typeof value === "string" ? value : null;
 }
 
-/** Of the requests and tokens that wait sealed: whether one opens, and whether one does not. */
+/** Tries the key on the encrypted requests and tokens: holds true if any decrypts, and false if any does not. */
 async function opensOf(send: Send, key: Uint8Array): Promise<ReadonlySet<boolean>> {
   const seen = new Set<boolean>();
   for (const { sql, opens } of sealedRows)

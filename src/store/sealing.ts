@@ -1,4 +1,4 @@
-// What of a sensitive request is stored encrypted, and erased once it is over and nothing is to follow.
+// Encrypts the secret parts of a sensitive request, and erases them once it has ended and no follow-up is due.
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
@@ -24,7 +24,7 @@ type OfEffect = Pick<EffectChange, "input" | "before" | "unshown">;
 
 export interface Sealed {
   readonly body: Request;
-  /** `as-stored`: what could not be read stays as it is, for the key that it was written with. */
+  /** `as-stored`: a value that could not be decrypted stays as it is, in case its key is restored. */
   readonly secret: { readonly sealed: string } | "as-stored" | null;
 }
 
@@ -34,8 +34,8 @@ export interface Sealer {
 }
 
 /**
- * The request as it may stand in the clear, and the rest, encrypted; null when nothing is secret. After the end the manifest,
- * the calls' bodies and all of Secret objects are erased; what the card showed of other objects stays, for the story.
+ * Splits a request into its clear part and the encrypted rest (null if nothing is secret). After its end, the manifest,
+ * the calls' bodies and all Secret objects are erased. What the card showed of other objects stays, as history.
  */
 export function seal(request: Request, sealer: Sealer): Sealed {
   if (!request.plan.sensitive) return { body: request, secret: null };
@@ -52,7 +52,7 @@ export function seal(request: Request, sealer: Sealer): Sealed {
   return { body, secret: isErased ? null : { sealed: encrypt(request.id, JSON.stringify(secrets), sealer) } };
 }
 
-/** The whole request. What was erased comes back empty; so does what does not open, and the request says that it is unreadable. */
+/** Restores the whole request. Erased values come back empty. So do undecryptable ones, and `isUnreadable` is set. */
 export function unseal(body: Request, secret: string | null, key: Uint8Array): Request {
   if (secret === null) return body;
   const text = decrypted(body.id, secret, key);
@@ -121,7 +121,7 @@ function withoutValues(plan: Request["plan"], hides: (change: PreviewedChange) =
 const nonceBytes = 12;
 const tagBytes = 16;
 
-/** `of` says what it is: it opens as nothing else. */
+/** `of` is the associated data: the result decrypts only with the same value. */
 export function encrypt(of: string, text: string, { key, random }: Sealer): string {
   const nonce = random(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
@@ -129,7 +129,7 @@ export function encrypt(of: string, text: string, { key, random }: Sealer): stri
   return Buffer.concat([nonce, cipher.update(text, "utf8"), cipher.final(), cipher.getAuthTag()]).toString("base64");
 }
 
-/** In hexadecimal: who searches a dump for the beginnings of tokens finds none, not even by chance. */
+/** Uses hexadecimal, so that a search of a dump for token prefixes never matches by chance. */
 export function sealHex(of: string, text: string, sealer: Sealer): string {
   return Buffer.from(encrypt(of, text, sealer), "base64").toString("hex");
 }
@@ -138,7 +138,7 @@ export function openHex(of: string, sealed: string, key: Uint8Array): string | n
   return decrypted(of, Buffer.from(sealed, "hex").toString("base64"), key);
 }
 
-/** null when the ciphertext is not of this, or of another key. */
+/** Returns null if the associated data or the key does not match. */
 export function decrypted(of: string, sealed: string, key: Uint8Array): string | null {
   const bytes = Buffer.from(sealed, "base64");
   const end = bytes.length - tagBytes;

@@ -1,4 +1,4 @@
-// Marks of what was already seen, so that a repeated delivery has one effect.
+// Remembers the keys of deliveries already seen, so that a repeated delivery has only one effect.
 import { statementOf } from "./dialect.ts";
 import type { Transaction } from "./under-way.ts";
 

@@ -1,4 +1,4 @@
-// What the database's own thread does: opens the files, runs errands in the order they come, and says how each went.
+// The SQLite worker thread's loop: opens the database, runs messages in order, and replies to each.
 import { chmodSync, closeSync, openSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
@@ -111,7 +111,7 @@ function open(port: Port, orders: WorkerOrders): void {
     const connection = errand.to === "writer" ? writer : reader;
     try {
       if (isStale(errand, orders)) throw new Stale("given up");
-      // What an earlier epoch left open was given up by whoever began it.
+      // A transaction left open by an earlier epoch was abandoned.
       if (errand.epoch !== epoch) rollBack(writer);
       epoch = errand.epoch;
       const results = carryOut(connection, errand, orders);
@@ -130,7 +130,7 @@ function open(port: Port, orders: WorkerOrders): void {
   port.postMessage({ kind: "opened" } satisfies WorkerReply);
 }
 
-/** Until it is told to close, or has said why it cannot open: then the port is closed. */
+/** Runs until it is told to close, or has reported why it cannot open. Then it closes the port. */
 export function serve(port: Port, orders: WorkerOrders): void {
   try {
     open(port, orders);

@@ -1,4 +1,4 @@
-// The bot's own few settings, by name.
+// Reads and writes the bot's own settings in the database, by name.
 import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
 import { countChange } from "./changes.ts";

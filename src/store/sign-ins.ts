@@ -1,4 +1,5 @@
-// Sign-ins under way as rows: found by the hash of what the browser holds, their secrets sealed, gone an hour after their end.
+// Stores sign-ins in progress, with encrypted secrets, until an hour after they expire.
+// They are looked up by the hash of what the browser holds.
 import { createHash } from "node:crypto";
 import type { SignInReads } from "../core/ports/store.ts";
 import type { HalfSignIn, SignIn } from "../core/records/sign-in.ts";
@@ -6,7 +7,7 @@ import { type Database, statementOf } from "./dialect.ts";
 import { openHex, type Sealer, sealHex } from "./sealing.ts";
 import type { Transaction } from "./under-way.ts";
 
-/** So long a page can still say that a link is used up or too old. */
+/** For this long, a page can still say that a link is used or expired. */
 const keptAfterEndMs = 3_600_000;
 
 export function signInReads(database: Database, key: Uint8Array): SignInReads {
@@ -81,7 +82,7 @@ function columnsOf({ half, ...clear }: SignIn, sealer: Sealer): Columns {
   return { body, secret: half === null ? null : sealHex(purposeOf(clear.id, body), JSON.stringify(half), sealer) };
 }
 
-/** null where its secrets don't open: whoever signs in begins anew. */
+/** Returns null if its secrets can't be decrypted, so the person starts again. */
 function signInOf({ body, secret }: Columns, key: Uint8Array): SignIn | null {
   const clear = JSON.parse(body) as Omit<SignIn, "half">;
   if (secret === null) return { ...clear, half: null };
@@ -89,7 +90,10 @@ function signInOf({ body, secret }: Columns, key: Uint8Array): SignIn | null {
   return half === null ? null : { ...clear, half: JSON.parse(half) as HalfSignIn };
 }
 
-/** Opens beside exactly this body: who can write rows cannot put what one browser has proven under another's cookie. */
+/**
+ * Binds the secret to exactly this body, so somebody who can write rows cannot move one browser's proof to another's
+ * cookie.
+ */
 function purposeOf(id: string, body: string): string {
   return `sign-in ${id} ${createHash("sha256").update(body).digest("hex")}`;
 }

@@ -1,4 +1,4 @@
-// The store's port over one backend's reads and transactions: the same words on SQLite and on PostgreSQL.
+// Implements the `Store` port on a backend's reads and transactions, with the same queries for SQLite and PostgreSQL.
 
 import type { RequestId } from "../core/ids.ts";
 import type { Clock } from "../core/ports/clock.ts";
@@ -42,15 +42,15 @@ export interface Wrote {
 
 export interface StoreOptions {
   readonly clock: Clock;
-  /** `sealRecord` of `audit/chain.ts`: the two folders do not know each other. */
+  /** `hashRecord` of `audit/chain.ts`. It is passed in because the two folders do not import each other. */
   readonly seal: SealRecord;
-  /** Told after each commit that wrote any of these, so that nobody needs to poll. Must not throw. */
+  /** Called after each commit that wrote any of these, so that nobody needs to poll. Must not throw. */
   readonly committed?: (wrote: Wrote) => void;
-  /** Told before anything is written into a log that lacks records which this process saw in it. Must not throw. */
+  /** Called before anything is written to an audit log that lost records which this process saw. Must not throw. */
   readonly wentBack?: (loss: Loss) => void;
 }
 
-/** A standby that never got the last records took over, or a backup was put back under the running process. */
+/** Lost audit records: a lagging standby took over, or a backup was restored under the running process. */
 export interface Loss {
   readonly why: string;
   /** How many records the log holds now. */
@@ -66,17 +66,17 @@ export interface Backend {
   readonly exclusive: boolean;
   /** See `Store.overwrite`. */
   overwrite(): Promise<void>;
-  /** After what was begun before has ended. */
+  /** Called after pending transactions have ended. */
   close(): Promise<void>;
 }
 
-/** What is this process's alone. */
+/** This process's own state for one transaction. */
 interface Holding extends Sealer {
-  /** Under which it holds leases and claims. */
+  /** The id under which it holds leases and claims. */
   readonly holder: string;
-  /** Where the jobs that are put are kept until the commit. */
+  /** Collects the stored jobs until the commit. */
   readonly put: Job[];
-  /** What goes to Slack once the work is done, all in one. */
+  /** Collects the Slack messages, which are stored together after the work. */
   readonly messages: OutboxMessage[];
 }
 
@@ -97,7 +97,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
           putMessages(transaction, messages, options.clock.now());
           return value;
         })
-        // Of a failed transaction too: the commit may have been under way when it was given up.
+        // Also after a failed transaction: its commit may have been in progress when it was abandoned.
         .finally(() => {
           if (wrote.delegations > 0) delegations.forget();
         });

@@ -1,4 +1,4 @@
-// The tables as the queries see them: one row type each, in the columns that SQLite and PostgreSQL both know.
+// Row types of all database tables, in column types that both SQLite and PostgreSQL have.
 
 export interface Tables {
   readonly requests: RequestRow;
@@ -18,7 +18,7 @@ export interface Tables {
     /** The grant's JSON; it never holds a token. */
     body: string;
   };
-  /** `ended_at` is null while words are still to go. */
+  /** `ended_at` is null while content remains to be deleted. */
   readonly prunings: { seq: number; ended_at: number | null };
   readonly leases: { name: string; holder: string; until: number };
   readonly grant_tokens: {
@@ -112,7 +112,7 @@ export interface RequestRow {
   body: string;
   /** AES-256-GCM, base64: what a sensitive plan must not leave in the clear; null otherwise, and after the end. */
   secret: string | null;
-  /** What is left of a request whose document was pruned, as JSON; its other columns are empty then. */
+  /** The stub of a pruned request, as JSON. Its other columns are empty then. */
   pruned: string | null;
 }
 
@@ -121,7 +121,7 @@ export interface JobTableRow {
   kind: string;
   request: string;
   due_at: number;
-  /** When it was first to be done: postponing it does not cost it its place in line. */
+  /** When it was first due. Postponing a job does not change its queue position. */
   since: number;
   /** JSON list of the lock keys that it works on, or null. */
   targets: string | null;
@@ -133,7 +133,7 @@ export interface JobTableRow {
 export interface ReviewRow {
   id: string;
   request: string;
-  /** Whose use it was. */
+  /** The person who used break-glass. */
   human: string;
   state: string;
   opened_at: number;
@@ -153,7 +153,7 @@ export interface LinkRow {
   revision: number;
   /** The link's JSON: what the provider said of the person, and no token. */
   body: string;
-  /** 1 once retention has taken what the provider said. */
+  /** 1 once retention has deleted the provider's claims and groups. */
   pruned: number;
 }
 
@@ -169,7 +169,7 @@ export interface AuditRow {
 
 export interface OutboxTableRow {
   id: number;
-  /** Where it stands in the queue: a living message keeps the place of the row that it replaces. */
+  /** The queue position. A living (updatable) message keeps the position of the row that it replaces. */
   position: number;
   key: string;
   living: number;
@@ -178,12 +178,12 @@ export interface OutboxTableRow {
   attempts: number;
   /** Why it was given up, or null while it waits. */
   dropped: string | null;
-  /** Which process sends it, until then. */
+  /** The process that is sending it, until `claimed_until`. */
   claimed_by: string | null;
   claimed_until: number;
-  /** An earlier sending of the same living message may still arrive until then; 0 where none is in doubt. */
+  /** An earlier send of the same living message may still arrive until then; 0 if none can. */
   doubt_until: number;
-  /** Where it goes; empty in rows from before channels were written down. */
+  /** The Slack channel; empty in rows older than this column. */
   channel: string;
   body: string;
 }

@@ -1,4 +1,4 @@
-// Timed changes whose end is still to come, one row each.
+// Stores the temporary changes that have not ended yet, one row each.
 
 import type { TimedChange, TimedReads, TimedWrites } from "../core/records/timed.ts";
 import type { Database } from "./dialect.ts";

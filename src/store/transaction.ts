@@ -1,4 +1,4 @@
-// One transaction under way: writes that need no answer are kept back and travel with the next one that does.
+// One SQLite transaction. Writes that need no result are buffered and sent with the next query that does.
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { headQuery } from "./audit.ts";
 import type { Batches } from "./batches.ts";
@@ -8,7 +8,7 @@ import type { Statement, StatementResult } from "./messages.ts";
 import type { AuditHead } from "./under-way.ts";
 
 export class Transaction {
-  /** For the store's `committed` listener, and for what is kept of the reader's answers. */
+  /** For the store's `committed` listener, and for clearing cached reads. */
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
   readonly #link: Link;
   readonly #batches: Batches;
@@ -60,7 +60,7 @@ export class Transaction {
     this.#head = head;
   }
 
-  /** Ends it without the database having begun it: what it would write. */
+  /** Ends a transaction that the database never began, and returns the statements to write. */
   close(): { readonly statements: readonly Statement[]; readonly generation: number } {
     this.#mustBeUnderWay();
     this.#over = true;

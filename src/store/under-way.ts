@@ -1,9 +1,9 @@
-// One transaction under way, as the queries see it: what each backend offers them.
+// The transaction interface that the store's queries use, and that each database backend implements.
 import type { Database } from "./dialect.ts";
 import type { Statement } from "./messages.ts";
 
 export interface Transaction {
-  /** For the store's `committed` listener, and for what it keeps of delegations. */
+  /** For the store's `committed` listener, and for clearing its cache of delegations. */
   readonly wrote: { audit: number; jobs: number; outbox: number; delegations: number };
   /** Queries whose answer is needed; they see everything that the transaction wrote before. */
   readonly database: Database;

@@ -1,4 +1,4 @@
-// The database's own thread.
+// The entry point of the SQLite worker thread.
 import { parentPort, workerData } from "node:worker_threads";
 import type { WorkerOrders } from "./messages.ts";
 import { serve } from "./serve.ts";

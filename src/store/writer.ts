@@ -1,4 +1,4 @@
-// One transaction after another, and group commit for those that only write without looking.
+// Runs SQLite transactions one at a time, with group commit for those that write without reading.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { Batches } from "./batches.ts";
@@ -57,7 +57,7 @@ export class Writer {
     await this.#batches.settle();
   }
 
-  /** Puts the journal's pages into the database and cuts it to nothing. Throws when somebody else reads just then. */
+  /** Checkpoints the WAL into the database and truncates it. Throws if another reader is active. */
   async overwrite(): Promise<void> {
     const leave = await this.#enter();
     try {

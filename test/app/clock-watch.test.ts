@@ -1,4 +1,4 @@
-// A clock that was set is told in a message of its own: gathered with the lines of events, its words would not be in the summary.
+// Tests that a clock jump is reported in its own message, so that a summary of events does not hide it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jumpRefusal, watchTheClock } from "../../src/app/clock-watch.ts";

@@ -1,4 +1,4 @@
-// What replicas know of each other: an office has one holder, changes are read again, a view that is too old denies.
+// Tests replica coordination: a lease has one holder, changes are reloaded, and a stale view denies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { holdOffice, ownOffice } from "../../src/app/office.ts";

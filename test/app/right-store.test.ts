@@ -1,4 +1,4 @@
-// A bot that is started on the wrong one of two stores says where its history lies, and begins no second one.
+// Tests that a bot started on the wrong one of two stores names the right one and starts no second history.
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// An account reads what a rule lets it read, and nothing else is ever its own.
+// Tests that a service account can read what a rule allows and can do nothing else on its own.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { step } from "../../src/approvals/lifecycle/life.ts";

@@ -1,4 +1,4 @@
-// Laws of decisions for agents, over policies that try to favour them.
+// Property tests of policy decisions for agents, on policies that try to favour them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// What a configuration says about agents: how it is read and checked, and asked from the command line.
+// Tests how the agent configuration is read, validated and queried from the command line.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// How surely somebody must be known for their approval to count, when voting and at the start.
+// Tests the identity assurance that an approval needs, both at the vote and when execution starts.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { type Standing, standingOf } from "../../src/approvals/lifecycle/events.ts";

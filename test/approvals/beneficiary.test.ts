@@ -1,4 +1,4 @@
-// Conditions on who gains access: a denial of people holds for what they are given, and not to know them lets nobody through.
+// Tests conditions on who receives access: a denial also covers grants, and an unknown beneficiary is refused.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

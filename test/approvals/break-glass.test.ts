@@ -1,4 +1,4 @@
-// Who may break the glass for what, who reviews it, and when the next use must wait.
+// Tests who may use break-glass for what, who reviews a use, and when the next use must wait.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reviewed, unreviewed } from "../../src/approvals/lifecycle/review.ts";

@@ -1,4 +1,4 @@
-// The days of calendars as moments: the same answer as asking minute by minute, over changes of the clock and in every zone.
+// Tests calendar windows against a minute-by-minute check, across daylight saving changes and time zones.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

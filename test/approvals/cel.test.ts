@@ -1,4 +1,4 @@
-// CEL conditions: what is refused at load, what is bounded, and that a mistake never lets anything.
+// Tests CEL conditions: errors at load, evaluation limits, and that an error never allows anything.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

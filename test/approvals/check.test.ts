@@ -1,4 +1,4 @@
-// What the check at load says about a policy is true of its decisions.
+// Tests that the findings of the policy check at load agree with the policy's decisions.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

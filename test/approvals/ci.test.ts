@@ -1,4 +1,4 @@
-// The condition `ci` of a rule: what a known and an unknown result do, in decisions, cases and replays.
+// Tests the rule condition `ci` with known and unknown results, in decisions, policy cases and replays.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demoConfig } from "../../demo/config.ts";

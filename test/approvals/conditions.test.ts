@@ -1,4 +1,4 @@
-// Conditions on who, when and how much; what cannot be known restricts and never lets.
+// Tests rule conditions on who, when and how much. An unknown fact restricts and never allows.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { explain } from "../../src/approvals/policy/explain.ts";

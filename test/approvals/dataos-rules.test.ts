@@ -1,4 +1,4 @@
-// Rules could name dataos as an access target before it had verbs: they keep their meaning.
+// Tests that rules which name dataos as an access target keep their meaning beside the dataos verbs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";

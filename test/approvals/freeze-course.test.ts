@@ -1,4 +1,4 @@
-// What people are told of a freeze is what would be decided: its window, and what its rule asks of the time.
+// Tests that the description of a freeze matches the decision, for its window and its time conditions.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// The condition `quality` of a rule, and the key `gate` of a step: in decisions, cases and configurations.
+// Tests the rule condition `quality` and the step key `gate` in decisions, policy cases and configurations.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demoConfig } from "../../demo/config.ts";

@@ -1,4 +1,4 @@
-// Approvals are taken in the approvers' hours; stopping something is possible at any.
+// Tests that approvals are accepted only in the approvers' hours, and that stopping works at any time.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

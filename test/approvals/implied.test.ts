@@ -1,4 +1,4 @@
-// What a plan does under other verbs' names, and what a read shows: these restrict, and never allow.
+// Tests that a plan's implied verbs, and the data that a read shows, can restrict a decision but never allow it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mayBreak } from "../../src/approvals/policy/break-glass.ts";

@@ -1,4 +1,4 @@
-// Which incidents relax a rule and which restrict, from the stored incident to the decision.
+// Tests which incidents relax a rule and which restrict it, from the stored incident to the decision.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";

@@ -1,4 +1,4 @@
-// Lent groups: whose place a delegate's vote fills, and when it fills none.
+// Tests delegated groups: when a delegate's vote counts, and for whom.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// The life of a request from its last check to its end, rule by rule.
+// Tests each rule of a request's lifecycle from the last check before execution to its end.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";

@@ -1,4 +1,4 @@
-// The life of a request agrees with a small model of it, whatever happens in whatever order (F11).
+// Tests that the request lifecycle agrees with a reference model for any order of events (F11).
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { livesAgree } from "./lives.ts";

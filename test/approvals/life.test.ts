@@ -1,4 +1,4 @@
-// The life of a request until it starts, rule by rule.
+// Tests each rule of a request's lifecycle until execution starts.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";

@@ -1,4 +1,4 @@
-// Lives of requests by chance, played by the code and by a small model of it, which must agree at every step (F11).
+// Runs random request lifecycles through the code and a reference model, which must agree at every step (F11).
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { LifeContext, LifeEvent, Standing } from "../../src/approvals/lifecycle/events.ts";

@@ -1,4 +1,4 @@
-// Requests, people and policies as the tests of approvals need them.
+// Builds requests, people and policies for the approval tests.
 
 import type { Stepped } from "../../src/approvals/lifecycle/events.ts";
 import { type Standing, standingOf } from "../../src/approvals/lifecycle/events.ts";

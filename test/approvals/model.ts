@@ -1,4 +1,4 @@
-// A second, small account of how a request lives, written without looking at the first: laws hold the two together.
+// A small reference model of the request lifecycle, written independently of the code, for property tests.
 
 import type { Voter } from "../../src/approvals/quorum/quorum.ts";
 import type { Need } from "../../src/core/policy/policy.ts";

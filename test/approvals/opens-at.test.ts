@@ -1,4 +1,4 @@
-// When what a window forbids would be let: hours, calendars and freezes, by the clock on the wall.
+// Tests when a change that is blocked by hours, a calendar or a freeze becomes allowed, in local time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { momentOf } from "../../src/approvals/freezes/local-time.ts";

@@ -1,4 +1,4 @@
-// What is approved for later starts then, and neither earlier nor much later.
+// Tests that a request approved for a later time starts then, neither earlier nor much later.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Effect } from "../../src/approvals/lifecycle/events.ts";

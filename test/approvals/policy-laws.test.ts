@@ -1,4 +1,4 @@
-// Laws of decisions with every word of the language: adding what restricts never helps, and the order never matters.
+// Property tests of the whole policy language: a restriction never allows more, and rule order never matters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

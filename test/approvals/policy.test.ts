@@ -1,4 +1,4 @@
-// What a policy decides: the strictest rule wins, at every place.
+// Tests policy decisions: the strictest rule wins in every scope.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// The quorum solver is exact: held against trying every assignment.
+// Tests the quorum solver against a brute-force search of all vote assignments.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

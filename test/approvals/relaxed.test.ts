@@ -1,4 +1,4 @@
-// A complete approval starts under whatever policy it satisfies too: relaxing one takes nothing back.
+// Tests that an approved request still starts after the policy is relaxed.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

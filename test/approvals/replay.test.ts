@@ -1,4 +1,4 @@
-// Replaying the record under another policy: what would have been decided otherwise, and what would have been weaker.
+// Tests replaying the audit log under another policy: which decisions differ, and which are weaker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demandsOf } from "../../src/approvals/quorum/demands.ts";

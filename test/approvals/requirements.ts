@@ -1,4 +1,4 @@
-// Requirements by chance, and worlds that they could be met in, for the laws about them.
+// Generates random approval requirements and sets of votes for property tests.
 import fc from "fast-check";
 import { checkReason } from "../../src/approvals/policy/reason.ts";
 import { isAtLeast, leastAssurance, shows } from "../../src/approvals/quorum/assured.ts";

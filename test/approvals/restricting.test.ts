@@ -1,4 +1,4 @@
-// Which groups take something from their members.
+// Tests which groups restrict their members.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";

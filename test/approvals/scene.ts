@@ -1,4 +1,4 @@
-// One request and the people around it, at each point of its life.
+// Fixtures of one request and its voters at each stage of its lifecycle.
 import type { Effect, LifeContext, LifeEvent } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/life.ts";
 import type { Person } from "../../src/core/person.ts";

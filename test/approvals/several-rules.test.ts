@@ -1,4 +1,4 @@
-// Where one person may meet several rules: letting more people approve never needs more of them, and relaxing voids nothing.
+// Tests one person meeting several rules: wider groups never need more approvers, and relaxing voids nothing.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Stages one after another, and approvals that must come from different groups.
+// Tests approval stages in sequence, and approvals that must come from different groups.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

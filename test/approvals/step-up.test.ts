@@ -1,4 +1,4 @@
-// A voter in the groups of several rules that ask for different sign-ins: the vote counts for those whose sign-in it was cast with.
+// Tests that a vote counts only for the rules whose step-up requirement the voter's sign-in met.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { standingOf } from "../../src/approvals/lifecycle/events.ts";

@@ -1,4 +1,4 @@
-// Requirements joined mean the same in whichever order, and meeting the result meets each.
+// Tests that combining requirements is order-independent, and that meeting the result meets each of them.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

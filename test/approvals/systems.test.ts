@@ -1,4 +1,4 @@
-// Outside systems under rules: what came after a policy is open to nobody by it.
+// Tests that a policy opens no external system that it does not name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { neverReached } from "../../src/approvals/lint/reach.ts";

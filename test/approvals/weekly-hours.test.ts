@@ -1,4 +1,4 @@
-// Weekly hours over the nights in which clocks change, held to a walk through the zone's local times, minute by minute.
+// Tests weekly hours across daylight saving changes against a minute-by-minute walk through local time.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

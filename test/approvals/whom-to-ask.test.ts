@@ -1,4 +1,4 @@
-// Whom each ring reaches, as a table; and how the card names them.
+// Tests which approvers each escalation level notifies, and how the card names them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readRingJob, ringTimes } from "../../src/approvals/lifecycle/rings.ts";

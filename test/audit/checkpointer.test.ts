@@ -1,4 +1,4 @@
-// The log's head is signed in time, and never when the log does not continue what was signed before.
+// Tests that the audit log's head is signed on time, and never if the log does not extend the last checkpoint.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The command line verifies, exports and proves with nothing but files and the public key.
+// Tests that the command line verifies, exports and proves the audit log with only files and the public key.
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

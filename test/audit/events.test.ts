@@ -1,4 +1,4 @@
-// Every event code has a schema, a success and a failure form, and a place in the docs.
+// Tests that every audit event code has a schema, a success and a failure form, and documentation.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";

@@ -1,4 +1,4 @@
-// A bundle of evidence says who changed what, and the public key alone shows whether it is whole.
+// Tests that an evidence bundle shows who changed what, and that the public key alone verifies it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { byPerson } from "../../src/audit/events/event-kind.ts";

@@ -1,4 +1,4 @@
-// What a start takes from the kept tree counts only under a checkpoint outside, and is read again beside the daily work.
+// Tests that the stored Merkle tree is trusted at start-up only under a checkpoint, and is rechecked later.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Logs made in memory for the tests of the audit log: events, lines, keys, checkpoints.
+// Builds in-memory audit logs for tests: events, lines, keys and checkpoints.
 import { generateKeyPairSync } from "node:crypto";
 import { type ChainHead, emptyChain, sealRecord } from "../../src/audit/chain.ts";
 import { signCheckpoint } from "../../src/audit/checkpoint.ts";

@@ -1,4 +1,4 @@
-// Signed notes and checkpoints: byte for byte what the C2SP specifications say.
+// Tests signed notes and checkpoints byte for byte against the C2SP specifications.
 import assert from "node:assert/strict";
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { test } from "node:test";

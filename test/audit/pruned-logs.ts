@@ -1,4 +1,4 @@
-// Logs made in memory with words pruned from them, for the tests of what a verifier believes.
+// Builds in-memory audit logs with pruned records, for tests of the verifier.
 import type { ChainHead } from "../../src/audit/chain.ts";
 import { prunedLine } from "../../src/audit/entry.ts";
 import type { Signer } from "../../src/audit/note.ts";

@@ -1,4 +1,4 @@
-// Laws of pruning: whatever is pruned, every older proof and checkpoint holds, and nothing of what is left can be changed unseen.
+// Property tests of pruning: older proofs and checkpoints stay valid, and tampering with the rest is detected.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,5 @@
-// What is over besides requests and records goes too: recorded and signed before, finished after a kill, and no human forgotten.
+// Tests pruning of data other than requests and audit records.
+// It is recorded and signed first, resumes after a kill, and forgets no person's identity.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Pruner } from "../../src/audit/pruning/pruner.ts";

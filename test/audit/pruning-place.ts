@@ -1,4 +1,4 @@
-// A log with its checkpoints and a pruner over it, on an embedded store, for the tests of pruning.
+// Sets up an audit log with checkpoints and a pruner on an embedded store, for the pruning tests.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";

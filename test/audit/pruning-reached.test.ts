@@ -1,4 +1,4 @@
-// The daily pruning goes on where the last one ended, looks again at what was alive then, and believes nothing that does not fit.
+// Tests that daily pruning resumes where it stopped, rechecks what was still active, and rejects a bad position.
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Pruning on PostgreSQL: the same rules through its one lane, by several at once too, and a pruned store that moves there.
+// Tests pruning on PostgreSQL: the same rules, concurrent pruners, and migrating a pruned store.
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";

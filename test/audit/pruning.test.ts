@@ -1,4 +1,4 @@
-// Pruning is a recorded, signed event; words go for good; every proof that was ever made stays valid; nothing alive goes.
+// Tests that pruning is recorded and signed, erases content for good, keeps proofs valid and spares active data.
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";

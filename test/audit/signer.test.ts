@@ -1,4 +1,4 @@
-// The signing key on the disk: made once, never replaced beside a public half that verifiers know.
+// Tests that the audit signing key is created once and never replaced while its public key exists.
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// F4: whatever is done to a log, the outside checkpoint gives it away, and clean logs raise no alarm.
+// F4: tests that the external checkpoint reveals any tampering with the audit log, and that clean logs pass.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

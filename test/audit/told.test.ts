@@ -1,4 +1,4 @@
-// The record in sentences: every event, what people search by, and one request's story.
+// Tests how audit records are rendered as sentences, searched, and listed as the history of one request.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordOf } from "../../src/audit/chain.ts";

@@ -1,4 +1,4 @@
-// The Merkle tree agrees with RFC 9162's public vectors, and its proofs with its roots for every size.
+// Tests the Merkle tree against RFC 9162's public vectors, and its proofs against its roots for every size.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";

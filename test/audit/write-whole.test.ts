@@ -1,4 +1,4 @@
-// The second place: what it could not take leaves nothing behind, and why it could not is said in words.
+// Tests that a failed write to the checkpoint store leaves no partial file and gives a readable error.
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A scripted agent asks why checkout is broken and proposes the way out; two people approve on a phone, and the agent reads the result.
+// Browser test: an agent diagnoses checkout and proposes a fix, two people approve, and it reads the result.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// What approvers do on the page: find the request's card, open its form, submit it.
+// Browser steps of an approver: find the request's card, open its form and submit it.
 import type { Locator } from "playwright-core";
 import type { Desk } from "./desk.ts";
 

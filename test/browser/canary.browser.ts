@@ -1,4 +1,4 @@
-// On phones: the demo's canary fails its check and goes back while two people watch.
+// Browser test on phones: the demo's canary fails its check and rolls back while two people watch.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve } from "./approving.ts";

@@ -1,4 +1,4 @@
-// The demo as a process of its own, started by a command line; it is up when it has printed the page's address.
+// Starts the demo as a child process and waits until it prints the page's address.
 import { type ChildProcess, spawn } from "node:child_process";
 import { installedPackage } from "../support/installed.ts";
 

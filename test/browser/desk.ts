@@ -1,4 +1,4 @@
-// One browser page of the local Slack, driven as a person would: be somebody, open a channel, type, press, read.
+// A page object for the local Slack: choose a user, open a channel, type, click and read.
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 

@@ -1,4 +1,4 @@
-// A newcomer asks why checkout is broken, reads the cause, sees the plot, presses the way out; two approve, and all is well.
+// Browser test: a newcomer diagnoses checkout, sees the plot and clicks the fix, and two people approve it.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

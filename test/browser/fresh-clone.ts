@@ -1,4 +1,4 @@
-// A fresh clone of this repository as it is committed, installed as the README says.
+// Clones this repository as committed and installs it as the README says.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// For `node --test --test-global-setup=test/browser/global.ts`: one installed package for all test files of a run.
+// Global test setup (`--test-global-setup`) that installs the package once for all browser tests.
 import { installedPackage } from "../support/installed.ts";
 import { openChromium } from "./chromium.ts";
 

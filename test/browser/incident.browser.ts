@@ -1,4 +1,4 @@
-// On a phone: an incident is opened from its alert, mended with two approvals, and its report is read.
+// Browser test on a phone: an alert opens an incident, two people approve the fix, and the report is read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve } from "./approving.ts";

@@ -1,4 +1,4 @@
-// The program installed in an empty folder, from a package that was built here and from a git URL, and started in a fresh clone.
+// Tests installing the program from a built package and from a git URL, and starting it in a fresh clone.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The data engineer's morning: a score has fallen, the load behind it failed, and he runs it again.
+// Browser steps of a data engineer who traces a falling quality score to a failed load and reruns it.
 import { approve } from "./approving.ts";
 import type { Desk, PersonName } from "./desk.ts";
 import { signIn } from "./signing-in.ts";

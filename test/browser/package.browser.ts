@@ -1,4 +1,4 @@
-// The published package: what npm installs is enough to run the demo from, without TypeScript and without any other package.
+// Tests that the published package runs the demo without TypeScript or any other package.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// A demo of one test's own, and people who look at it on their phones. `PICTURES` names a folder that keeps each step's screen.
+// Starts a demo for one browser test, with phone-sized pages. `PICTURES` names a folder for screenshots.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

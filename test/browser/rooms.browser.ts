@@ -1,4 +1,4 @@
-// An incident's channel on a phone: it appears, a person joins, marks, reads and edits, and it is archived.
+// Browser test on a phone: an incident channel appears, a person joins, marks, reads and edits, and it is archived.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// On a phone: the nightly load that failed is explained and run again. Then its runbook is run, put on a schedule, and the schedule is moved.
+// Browser test on a phone: a failed nightly load is rerun, then its runbook is run, scheduled and rescheduled.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Where the list of messages is short, as below the open welcome, the day's label lies over nothing that can be pressed.
+// Browser test: in a short message list, such as below the open welcome, the date label covers no button.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

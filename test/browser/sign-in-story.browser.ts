@@ -1,4 +1,4 @@
-// The sign-in of the demo in a real browser: newcomers become known humans, one approves with a key, and what is granted ends by itself.
+// Browser test of the demo's sign-in: users link their identity, one approves with a key, and a grant expires.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// The two local sign-ins in a real browser without JavaScript, on a phone's screen: every button leads where it should.
+// Browser test of both local sign-ins on a phone screen without JavaScript: every button leads to the right page.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-// What people click to sign in.
+// Browser steps that sign a user in.
 import type { Locator, Page } from "playwright-core";
 import type { Desk } from "./desk.ts";
 

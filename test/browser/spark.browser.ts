@@ -1,4 +1,4 @@
-// A data engineer asks why a Spark job failed and presses the way out; two approve, and it completes.
+// Browser test: a data engineer diagnoses a failed Spark job and clicks the fix, two approve, and it completes.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

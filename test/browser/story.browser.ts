@@ -1,4 +1,4 @@
-// The story in a real browser, on the installed package: asked for by one, countersigned by two.
+// Browser test of the main scenario on the installed package: one person requests a change and two approve it.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Locator } from "playwright-core";

@@ -1,4 +1,4 @@
-// The start of the main story: the installed package's demo, and chromium on its page.
+// Sets up the main browser scenario: the installed package's demo, and Chromium on its page.
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Loaded into a program under test by `--import`: at SIGUSR2 all its clocks are ten minutes on. Timers go on as they were.
+// Preloaded with `--import`: moves the program's clocks ten minutes ahead on SIGUSR2. Timers are unaffected.
 import { isMainThread } from "node:worker_threads";
 
 /** The least time for which an API server gives a token to an account. */

@@ -1,4 +1,4 @@
-// What a call sets going is part of its approval.
+// Tests that an approval also covers what the approved call will trigger.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asApproved, boundDifferences } from "../../src/changes/bound.ts";

@@ -1,4 +1,4 @@
-// A change in an outside system as people and the policy see it: all of what is sent stands on the card, and in its digest.
+// Tests that everything sent to an external system appears on the approval card and in the plan's digest.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemKey } from "../../src/changes/effect.ts";

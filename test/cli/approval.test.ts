@@ -1,4 +1,4 @@
-// `countersign approval verify` with files alone, and the rules and settings of callers as the command line checks them.
+// Tests `countersign approval verify` on files alone, and the command line's checks of caller rules and settings.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { type TestContext, test } from "node:test";

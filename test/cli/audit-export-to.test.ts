@@ -1,4 +1,4 @@
-// The log sent to other keepers: S3 with its signatures, syslog over TLS, and an OTLP collector; each record once it is new.
+// Tests exporting new audit records to S3 with signed requests, syslog over TLS and an OTLP collector.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

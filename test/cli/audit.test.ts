@@ -1,4 +1,4 @@
-// `countersign audit`: through the running bot, from the store that nobody has open, and from files elsewhere.
+// Tests `countersign audit` through a running bot, on a closed store, and on exported files.
 import assert from "node:assert/strict";
 import {
   chmodSync,

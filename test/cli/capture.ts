@@ -1,4 +1,4 @@
-// Runs a command of the command line in this process and gives back what it printed.
+// Runs a CLI command in this process and returns what it printed.
 import { run } from "../../src/cli/run.ts";
 
 export interface Ran {

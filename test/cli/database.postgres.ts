@@ -1,4 +1,4 @@
-// `countersign migrate`, `move`, `audit` and `doctor` on a real PostgreSQL.
+// Tests `countersign migrate`, `move`, `audit` and `doctor` on a real PostgreSQL.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `countersign diagnose`: the bot's own diagnosis on a terminal, without Slack and without a running bot.
+// Tests `countersign diagnose`, which runs without Slack or a running bot.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

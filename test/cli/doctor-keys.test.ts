@@ -1,4 +1,4 @@
-// What `doctor` says of the store's own keys: each that is lost, wrong or open to others, and how to go on.
+// Tests how `doctor` reports store keys that are lost, wrong or readable by others, and the fix it suggests.
 import assert from "node:assert/strict";
 import { chmodSync, copyFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// What doctor says of the queue: each thing that can be wrong with a Redis, and how to mend it.
+// Tests how `doctor` reports each Redis problem, and the fix it suggests.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Patient } from "../../src/cli/doctor/finding.ts";

@@ -1,4 +1,4 @@
-// `countersign doctor`: each thing that can be wrong is seen, named with its value, and told how to mend; no secret is shown.
+// Tests that `countersign doctor` finds each problem, names its value and its fix, and shows no secret.
 
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

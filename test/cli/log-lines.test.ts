@@ -1,4 +1,4 @@
-// The log's way out: what reads or keeps it may be full, gone or hanging, and nobody waits for it.
+// Tests that logging never blocks when its output is full, closed or hanging.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { boundedLines, type Put } from "../../src/cli/log-lines.ts";

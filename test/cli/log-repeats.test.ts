@@ -1,4 +1,4 @@
-// One fault is one line, however many parts of the bot notice it, and how often it came is said once a minute.
+// Tests that a repeated fault is logged once, with its count once a minute.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Later, withoutRepeats } from "../../src/cli/log-repeats.ts";

@@ -1,4 +1,4 @@
-// `countersign login` and `logout` at the real oidc-provider, and the SDK's own OAuth client beside them.
+// Tests `countersign login` and `logout`, and the MCP SDK's OAuth client, against the real oidc-provider.
 import assert from "node:assert/strict";
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";

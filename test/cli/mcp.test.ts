@@ -1,4 +1,4 @@
-// `countersign mcp` between a client and the bot: headers of both eras, calls side by side, and what goes wrong.
+// Tests `countersign mcp` as a relay: headers of both protocol versions, concurrent calls and failures.
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";

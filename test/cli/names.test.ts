@@ -1,4 +1,4 @@
-// Commands of the command line keep their names of earlier releases; help shows the present ones.
+// Tests that CLI commands still accept their names from earlier releases, and that help shows the current ones.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findCommand, helpText } from "../../src/cli/commands.ts";

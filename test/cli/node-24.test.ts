@@ -1,4 +1,4 @@
-// The Node that comes along: where the program looks for it when an older one starts it.
+// Tests how the program finds its packaged Node.js when an older version starts it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import manifest from "../../package.json" with { type: "json" };

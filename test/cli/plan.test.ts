@@ -1,4 +1,4 @@
-// `countersign plan` and `risk`: the bot's own plan and decision on a terminal, computed on a cluster, changing nothing there.
+// Tests that `countersign plan` and `risk` compute the bot's plan and decision without changing the cluster.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

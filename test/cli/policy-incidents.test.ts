@@ -1,4 +1,4 @@
-// Conditions on incidents in `policy check`, `policy why` and `policy test`.
+// Tests incident conditions in `policy check`, `policy why` and `policy test`.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { written } from "../support/written.ts";

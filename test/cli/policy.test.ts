@@ -1,4 +1,4 @@
-// `countersign policy`: check with what is over, cases held to a policy, and one question with its reasons.
+// Tests `countersign policy`: the check with expired entries, policy cases, and one question with its reasons.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

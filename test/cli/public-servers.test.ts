@@ -1,4 +1,4 @@
-// doctor asks for an address that people's own machines can reach, where the bot's own is known to pods alone.
+// Tests that `doctor` asks for a public cluster address when only pods can reach the bot's own.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPublicServers } from "../../src/cli/doctor/public-servers.ts";

@@ -1,4 +1,4 @@
-// `countersign rbac`: as narrow as can be, never unbounded, and wrong words get a sentence.
+// Tests that `countersign rbac` prints minimal, bounded rights and explains invalid arguments.
 import assert from "node:assert/strict";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `countersign risk`: the risk facts of manifests without a cluster.
+// Tests `countersign risk`, which lists the risks of manifests without a cluster.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `countersign start` whose log cannot be written: the bot answers, counts what is lost, and still ends when it is told to.
+// Tests that `countersign start` keeps answering, counts lost lines and shuts down when its log is blocked.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

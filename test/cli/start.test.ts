@@ -1,4 +1,4 @@
-// `countersign start` as a process: how it ends.
+// Tests how the `countersign start` process exits.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// Which version this is, however people ask a program for that.
+// Tests every way of asking the program for its version.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Every file that people hand in is read alike, however their editor saved it; what is not UTF-8 is refused with its place.
+// Tests that input files read the same however an editor saved them, and that invalid UTF-8 is located.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Each verb's plans call nothing beyond the rights that it declares, which are all that an approval gives.
+// Tests that each verb's plans need only the rights that it declares, which are all that an approval grants.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

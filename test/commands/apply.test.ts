@@ -1,4 +1,4 @@
-// apply, planned on the sample cluster: what would be sent, what is left alone, what is refused and why.
+// Tests planning `apply` on the sample cluster: what is sent, what is skipped, and what is refused and why.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";

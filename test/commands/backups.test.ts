@@ -1,4 +1,4 @@
-// What `backups` says of each tool's objects, and what `backup` would create.
+// Tests what `backups` shows for each backup tool, and what `backup` would create.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

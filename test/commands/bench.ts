@@ -1,4 +1,4 @@
-// Verbs on the sample cluster through the real grammar and the real adapter, without Slack: what is answered, what is planned.
+// Runs verbs on the sample cluster through the real parser and Kubernetes adapter, without Slack.
 
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";

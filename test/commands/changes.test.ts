@@ -1,4 +1,4 @@
-// `changes` in words: a line each, what the bot did once, and what it can't know.
+// Tests the output of `changes`: one line per change, the bot's own changes once, and gaps in its knowledge.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changes } from "../../src/commands/cluster/changes.ts";

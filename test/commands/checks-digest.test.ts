@@ -1,4 +1,4 @@
-// New, known and fine from one run of checks to the next, and what counts as drift.
+// Tests how check results are classed as new, known or fine between runs, and what counts as drift.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { digestOf, mostRemembered } from "../../src/commands/checks/findings/digest.ts";

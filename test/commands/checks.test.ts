@@ -1,4 +1,4 @@
-// What each routine check finds on the sample cluster, with its button, and what the policy hides.
+// Tests what each routine check finds on the sample cluster, its button, and what the policy hides.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// cordon and uncordon: kubectl's own field, each the other's undo, and people's rights on an object that is in no namespace.
+// Tests `cordon` and `uncordon`: the field they set, undoing each other, and rights on a cluster-scoped object.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";

@@ -1,4 +1,4 @@
-// drain as a plan: what is evicted, what has to be asked for, and what approvers see.
+// Tests the plan of `drain`: which pods are evicted, what must be asked for explicitly, and what approvers see.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// Words that rules look at have one spelling, however they were typed.
+// Tests that freeze arguments are normalized to one spelling before rules match them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-words.ts";

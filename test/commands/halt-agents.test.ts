@@ -1,4 +1,4 @@
-// The word `agents` after `halt` and `unhalt`: it never takes a word of what used to mean everything.
+// Tests that parsing `agents` after `halt` or `unhalt` never narrows a command that means everything.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";

@@ -1,4 +1,4 @@
-// Helm releases on the sample cluster: what is read, what is planned, and which writes of Helm get through.
+// Tests Helm releases on the sample cluster: reads, plans, and which of Helm's writes are let through.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

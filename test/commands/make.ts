@@ -1,4 +1,4 @@
-// Facts of verbs, handed in directly: objects as the cluster would serve them.
+// Builds cluster objects and other facts that the verb tests pass in directly.
 import { strict as assert } from "node:assert";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";

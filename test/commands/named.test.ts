@@ -1,4 +1,4 @@
-// Short words and `SYSTEM VERB`: what a word means goes to whoever had it first, and nobody's verb is out of reach.
+// Tests short verb names and `SYSTEM VERB`: the first owner keeps a name, and every verb stays reachable.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { help } from "../../src/commands/help.ts";

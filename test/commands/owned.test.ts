@@ -1,4 +1,4 @@
-// Which events are about a workload: its own, and those of the pods that bear its name.
+// Tests which events belong to a workload: its own, and those of pods named after it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ownedBy } from "../../src/commands/cluster/workloads/owned.ts";

@@ -1,4 +1,4 @@
-// describe of what people look at most: the important first, in words, without the object's bookkeeping.
+// Tests that `describe` shows the key facts of common kinds first and omits bookkeeping fields.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { networkPolicyParts } from "../../src/commands/cluster/pages/network-policy.ts";

@@ -1,4 +1,4 @@
-// When a query cluster is too small, and what its workers cost.
+// Tests when a query cluster counts as too small, and the cost of its workers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { costOf } from "../../src/commands/query-clusters/workers/cost.ts";

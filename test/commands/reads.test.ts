@@ -1,4 +1,4 @@
-// Reads on the sample cluster: what people see, and what they never see.
+// Tests what the read verbs show on the sample cluster, and what they never show.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

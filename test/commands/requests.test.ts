@@ -1,4 +1,4 @@
-// Verbs about the bot itself: requests, votes, the audit log, what the policy says, halting.
+// Tests the verbs about the bot itself: requests, votes, the audit log, the policy and halting.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { canI } from "../../src/commands/access/can-i.ts";

@@ -1,4 +1,4 @@
-// A rollback keeps its revision when it is planned again, and names a revision that failed or was rolled back.
+// Tests that a replanned rollback keeps its revision, and points out a revision that failed or was rolled back.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Going back, decided as kubectl rollout undo decides it.
+// Tests that `rollback` decides as `kubectl rollout undo` does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rollback } from "../../src/commands/cluster/rollback.ts";

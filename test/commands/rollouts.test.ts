@@ -1,4 +1,4 @@
-// The exact patches of the verbs on Rollouts, what they are bound to, and how a status is read.
+// Tests the verbs on Argo Rollouts: their exact patches, what they are bound to, and how status is read.
 import assert from "node:assert/strict";
 import { after, beforeEach, describe, test } from "node:test";
 import { asObject, clone, type JsonObject } from "../../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// Whose logs a search reads, which of several log systems it asks, and what it makes of what they answer.
+// Tests `search`: whose logs it reads, which log system it queries, and how it presents the results.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// What is decided about certificates and Secrets from their objects alone.
+// Tests the decisions about certificates and Secrets that depend only on their objects.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

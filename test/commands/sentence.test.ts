@@ -1,4 +1,4 @@
-// What was said of a result as a sentence: it begins large where a word begins it, and a name keeps its letters.
+// Tests formatting a result as a sentence: a leading word is capitalized, but a name keeps its case.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sentence } from "../../src/changes/render/request.ts";

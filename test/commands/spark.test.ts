@@ -1,4 +1,4 @@
-// What the verbs on Spark plan, answer and refuse, and the risks of an applied application.
+// Tests the Spark verbs' plans, answers and refusals, and the risks of an applied application.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { asObject, type JsonObject } from "../../demo/cluster/json.ts";

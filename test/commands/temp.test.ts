@@ -1,4 +1,4 @@
-// `temporary` with more schedules than it reads.
+// Tests `temporary` when there are more schedules than it reads.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { temp } from "../../src/commands/access/temp.ts";

@@ -1,4 +1,4 @@
-// Whose traces people see, which of several trace systems is asked, and what is said of an answer that is not whole.
+// Tests `traces`: whose traces people see, which system is queried, and how a partial result is reported.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

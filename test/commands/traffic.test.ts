@@ -1,4 +1,4 @@
-// What `traffic` shows, what `switch` and `canary` refuse, and how their results are judged.
+// Tests what `traffic` shows, what `switch` and `canary` refuse, and how their results are verified.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

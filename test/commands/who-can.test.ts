@@ -1,4 +1,4 @@
-// who-can: holders by binding, wherever they may do it; what the asker can't read is said.
+// Tests that `who-can` lists subjects by binding in every scope, and says what the requester cannot read.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { holdersOf } from "../../src/kubernetes/who-can.ts";

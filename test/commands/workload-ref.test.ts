@@ -1,4 +1,4 @@
-// What is planned for a Deployment whose pods a Rollout runs.
+// Tests the plans for a Deployment whose pods an Argo Rollout runs.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// restart, pause, resume, scale, set image: decided on facts, with kubectl's semantics.
+// Tests that restart, pause, resume, scale and set image follow kubectl's semantics.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pause } from "../../src/commands/cluster/pause.ts";

@@ -1,4 +1,4 @@
-// Systems beside Kubernetes are checked at load: what could never be given, found or ended is an error with its line.
+// Tests that access targets other than Kubernetes are validated at load, with each error at its line.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// The catalogue of roles is checked at load: what could never be granted, or would not end in time, is an error with its line.
+// Tests that roles which could never be granted, or would not expire in time, are errors at their line.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

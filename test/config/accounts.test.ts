@@ -1,4 +1,4 @@
-// `accounts` and `reports`: what can't be typed by nobody is refused with its line.
+// Tests that `accounts` and `reports` refuse, at their line, commands that cannot run unattended.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadContext } from "../../src/app/load-context.ts";

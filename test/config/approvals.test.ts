@@ -1,4 +1,4 @@
-// What the configuration says of approvals, typed; and what nobody could ever meet, refused at its line.
+// Tests how approval requirements are parsed, and that impossible ones are refused at their line.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

@@ -1,4 +1,4 @@
-// What of the file is countersigned when it changes: whatever decides who counts, with which rights and where.
+// Tests which configuration changes need approval: those that affect who counts, with which rights and where.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { heldBack } from "../../src/app/starts-anew.ts";

@@ -1,4 +1,4 @@
-// `database` loads whole or not at all; the address itself is only ever named, and wanting one without having it is refused.
+// Tests that `database` loads fully or not at all, and that its URL must be set, but never in the file.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { databaseOptions } from "../../src/app/database.ts";

@@ -1,4 +1,4 @@
-// A word of a rule that can never match is told with its line and the nearest right one, and keeps no bot from starting.
+// Tests that a rule value which can never match gives a warning with its line and a suggestion, not an error.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

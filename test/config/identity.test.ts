@@ -1,4 +1,4 @@
-// `identity` and groups within groups load whole or not at all, each error at its line.
+// Tests that `identity` and nested groups load fully or not at all, with each error at its line.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { identitySecrets } from "../../src/app/identity.ts";

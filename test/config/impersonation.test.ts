@@ -1,4 +1,4 @@
-// What people are called in clusters: read as written, and no name that only a cluster or an approval may give.
+// Tests the impersonation mapping: it is read as written, and names reserved for clusters or approvals are refused.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

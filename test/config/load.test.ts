@@ -1,4 +1,4 @@
-// The configuration loads whole or not at all, with every error at its line.
+// Tests that the configuration loads fully or not at all, with every error at its line.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// Keys that have another name today: files with the old one say the same, and a new name or a written default is no other policy.
+// Tests that renamed keys still load, and that a new key name or an explicit default is not a policy change.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

@@ -1,4 +1,4 @@
-// Every word of the policy language is checked when it is loaded, with its line and what would be right.
+// Tests that every key of the policy language is validated at load, with its line and the valid values.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

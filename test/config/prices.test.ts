@@ -1,4 +1,4 @@
-// `prices`: each cluster's list, and the sums that people read.
+// Tests `prices`: the price list of each cluster, and the totals shown to people.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

@@ -1,4 +1,4 @@
-// `retention`: spans that are too short to be safe are refused, with the one that must be longer.
+// Tests that `retention` refuses unsafely short periods and names the one to lengthen.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";

@@ -1,4 +1,4 @@
-// `runbooksFrom`: a directory as Git, git-sync and the kubelet leave it.
+// Tests `runbooksFrom` on directories as Git, git-sync and the kubelet lay them out.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

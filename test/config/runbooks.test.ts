@@ -1,4 +1,4 @@
-// `runbooks` and `schedules`: what is read, and what is refused with its place.
+// Tests how `runbooks` and `schedules` are read, and that errors name their location.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadContext } from "../../src/app/load-context.ts";

@@ -1,4 +1,4 @@
-// The schema that is compiled says the same of any file as the one that is documented.
+// Tests that the compiled schema and the documented schema give the same result for any file.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `get resource` in the configuration: Kubernetes' where there are no operators, and else refused with the right command.
+// Tests `get resource` in the configuration: it means Kubernetes without operators, and is refused with them.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Days of a week are written like every list: one word will do.
+// Tests that a single weekday may be written without a list.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { weekly } from "../../src/config/kinds.ts";

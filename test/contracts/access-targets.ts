@@ -1,4 +1,4 @@
-// What every system that access is granted in must do, whichever it is.
+// The contract tests that every access target must pass.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { asHumanId } from "../../src/core/ids.ts";

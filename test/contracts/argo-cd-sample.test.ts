@@ -1,4 +1,4 @@
-// The contract of Argo CD on the demo's fake controller.
+// Runs the Argo CD contract against the demo's fake controller.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// The contract of Argo CD on the real controller and repo server, as a person who can only read, with the rights that are printed.
+// Runs the Argo CD contract against the real controller and repo server, as a read-only user with printed RBAC.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

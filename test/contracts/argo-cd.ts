@@ -1,4 +1,4 @@
-// What `sync` promises against Argo CD's application controller: the real one and the demo's fake.
+// The contract tests of `sync` against Argo CD's application controller, real or fake.
 
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";

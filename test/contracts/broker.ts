@@ -1,4 +1,4 @@
-// What bot and operator kit rely on in a broker: the same for the stand-in and for NATS.
+// The contract tests of a message broker, shared by the in-memory fake and NATS.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Broker } from "../../src/core/ports/broker.ts";

@@ -1,4 +1,4 @@
-// The clusters contract on the sample cluster, and what only a cluster with controllers shows.
+// Runs the cluster contract on the sample cluster, plus tests that need controllers.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -1,4 +1,4 @@
-// The clusters contract on a real control plane, over TLS, and what only real controllers show.
+// Runs the cluster contract on a real control plane over TLS, plus tests that need real controllers.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { after, test } from "node:test";

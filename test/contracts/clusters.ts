@@ -1,4 +1,4 @@
-// What every cluster adapter must do, on whichever API server it runs: the contract of src/core/ports/clusters.ts.
+// The contract tests of src/core/ports/clusters.ts, which a cluster adapter must pass on any API server.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";

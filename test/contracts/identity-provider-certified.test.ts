@@ -1,4 +1,4 @@
-// The identity provider contract on npm oidc-provider over TLS, and what only TLS and a certified provider show.
+// Runs the identity provider contract against npm oidc-provider, plus tests that need TLS or a certified provider.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// The identity provider contract on the demo's own: as a confidential client and as a public one.
+// Runs the identity provider contract against the demo's provider, as a confidential and as a public client.
 import { startLocalIdp } from "../../demo/idp/idp.ts";
 import { SECURITY_KEY } from "../../demo/idp/people.ts";
 import { openProvider } from "../../src/integrations/oidc/provider.ts";

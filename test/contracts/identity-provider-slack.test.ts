@@ -1,4 +1,4 @@
-// The identity provider contract on the local Slack's "Sign in with Slack".
+// Runs the identity provider contract against the local Slack's "Sign in with Slack".
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { openProvider } from "../../src/integrations/oidc/provider.ts";
 import { slackSettings } from "../../src/integrations/oidc/slack.ts";

@@ -1,4 +1,4 @@
-// What every identity provider behind the port must do, whoever runs it: the contract of src/core/ports/identity-provider.ts.
+// The contract tests of src/core/ports/identity-provider.ts, which every identity provider must pass.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { after, before, test } from "node:test";

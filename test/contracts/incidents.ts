@@ -1,4 +1,4 @@
-// What every store must do with incidents, their timelines, alerts and reports.
+// The contract tests of a store for incidents, their timelines, alerts and reports.
 
 import assert from "node:assert/strict";
 import type { IncidentFilter } from "../../src/core/ports/incidents.ts";

@@ -1,4 +1,4 @@
-// What whoever runs jobs must do, with a queue or without: one suite for each way.
+// The contract tests of a job runner, with or without a queue.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// What every store must do with what is over and has no document: links, delegations, digests, messages given up, marks of sent ones.
+// The contract tests of a store for pruning expired links, delegations, digests and outbox rows.
 import assert from "node:assert/strict";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import type { Leftovers } from "../../src/core/ports/pruning.ts";

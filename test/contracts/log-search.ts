@@ -1,4 +1,4 @@
-// What every log system must do, on its stand-in and, where there is one, on the real program: both hold the sample shop's last hour.
+// The contract tests of a log system, fake or real, that holds the sample shop's last hour.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";

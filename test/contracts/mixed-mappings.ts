@@ -1,4 +1,4 @@
-// What a search must give where the indexes of one pattern map names differently. Holds for the fake and for a real server.
+// The contract tests of a log search over indexes with different field mappings, on a fake or a real server.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { LogSearch, Sought } from "../../src/core/ports/log-search.ts";

@@ -1,4 +1,4 @@
-// What every keeper of shifts must do, whatever it is: one suite for a rotation, a calendar and PagerDuty.
+// The contract tests of an on-call source: a rotation, a calendar or PagerDuty.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Shift, ShiftSource } from "../../src/core/ports/on-call.ts";

@@ -1,4 +1,4 @@
-// The contract of recent changes on a real API server.
+// Runs the recent-changes contract on a real API server.
 import { randomBytes } from "node:crypto";
 import { after } from "node:test";
 import { Agent, request } from "undici";

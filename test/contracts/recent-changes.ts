@@ -1,4 +1,4 @@
-// What the watches tell of changes, on whichever API server: objects by others, and metadata alone of ConfigMaps and Secrets.
+// The contract tests of the changes that watches report, with metadata only for ConfigMaps and Secrets.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-// The rights contract on the sample cluster.
+// Runs the rights contract on the sample cluster.
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// The rights contract on a real API server, by a bot that holds nothing but the printed rights.
+// Runs the rights contract on a real API server, with only the rights that `countersign rbac` prints.
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

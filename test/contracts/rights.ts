@@ -1,4 +1,4 @@
-// People's rights through the bot are the cluster's own: on whichever API server it runs, with the rights that are printed.
+// The contract tests that people have only their own cluster rights through the bot, given the printed RBAC.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

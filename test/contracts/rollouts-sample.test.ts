@@ -1,4 +1,4 @@
-// The contract of Rollouts on the demo's stand-in controller.
+// Runs the Argo Rollouts contract against the demo's fake controller.
 import { test } from "node:test";
 import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { namespace as namespaceOf } from "../../demo/cluster/seed/workload.ts";

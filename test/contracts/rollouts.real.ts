@@ -1,4 +1,4 @@
-// The contract of Rollouts on the real controller, as a person who can only read, with the rights that are printed.
+// Runs the Argo Rollouts contract against the real controller, as a read-only user with the printed RBAC.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// What the verbs on Rollouts do through the whole bot, on the stand-in and on the real controller.
+// The contract tests of the Argo Rollouts verbs through the whole bot, on the fake or the real controller.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

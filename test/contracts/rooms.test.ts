@@ -1,4 +1,4 @@
-// The contract of Rooms, on the local Slack: every call twice, lost answers, rate limits and missing scopes.
+// Tests the incident channel port on the local Slack: repeated calls, lost responses, rate limits, missing scopes.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { handClock } from "../../demo/slack/clock.ts";

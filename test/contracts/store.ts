@@ -1,4 +1,4 @@
-// What every store must do, whatever it is built on: one suite for each backend.
+// The contract tests that every store backend must pass.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// What comes along with the first example of a system's verb that takes a manifest.
+// Sample manifests for the first example of each external system's verb that takes one.
 
 import type { Manifests } from "../../src/core/ports/manifests.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";

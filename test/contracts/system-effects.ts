@@ -1,4 +1,4 @@
-// What every change in an outside system must do: sent once, refused in the system's own words, found again after a lost answer.
+// The contract tests of a change in an external system: sent once, errors passed on, found after a lost response.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

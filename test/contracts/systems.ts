@@ -1,4 +1,4 @@
-// What every outside system must do, whatever it is: its check and each of its verbs, on a server that answers badly.
+// The contract tests of an external system's health check and verbs against a misbehaving server.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// What every trace system must do, on its stand-in and, where there is one, on the real program: both hold the sample shop's traces.
+// The contract tests of a trace system, fake or real, that holds the sample shop's traces.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// What every issue tracker must do.
+// The contract tests that every issue tracker must pass.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { trackerKinds } from "../../src/core/config/tracker.ts";

@@ -1,4 +1,4 @@
-// What the verbs on a Deployment do when a Rollout runs its pods, on the fake and on the real controller.
+// The contract tests of verbs on a Deployment whose pods a Rollout runs, on the fake or the real controller.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { releaseOf, rollout } from "../../demo/cluster/seed/rollouts.ts";

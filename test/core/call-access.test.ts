@@ -1,4 +1,4 @@
-// Which rights a call takes, as an API server reads them from its method and path.
+// Tests which rights a Kubernetes call needs, derived from its method and path as an API server does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accessesOf, accessWords } from "../../src/core/kube/call-access.ts";

@@ -1,4 +1,4 @@
-// Which cluster an alert belongs to, and which matchers a silence gets.
+// Tests which cluster an alert belongs to, and which matchers a silence gets.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clusterOfLabels, viewOf } from "../../src/core/config/cluster-scope.ts";

@@ -1,4 +1,4 @@
-// Canonical JSON is the library's, also where the short way is taken.
+// Tests that canonical JSON matches the library's output, also on the fast path.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import canonicalize from "canonicalize";

@@ -1,4 +1,4 @@
-// Joiners are as typed where a script or an emoji needs them, and visible where they would only hide.
+// Tests that zero-width joiners are kept where a script or emoji needs them, and made visible elsewhere.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { visible, visibleLines } from "../../src/core/text/visible.ts";

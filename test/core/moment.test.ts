@@ -1,4 +1,4 @@
-// A moment as people type it is one absolute time, or a sentence.
+// Tests that a typed time is parsed to one absolute time or refused with a reason.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// "Did you mean".
+// Tests "did you mean" suggestions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

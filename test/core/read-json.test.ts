@@ -1,4 +1,4 @@
-// The reader for JSON from outside: its limits, and that reading in slices gives what the native parser gives.
+// Tests the limits of the reader for untrusted JSON, and that reading in slices matches the native parser.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

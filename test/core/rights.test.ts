@@ -1,4 +1,4 @@
-// Rules of roles: what they come to, which hold open streams, and when two are the same.
+// Tests RBAC rules: how they expand, which allow long-lived streams, and when two are equal.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accessRisks } from "../../src/approvals/risks/access.ts";

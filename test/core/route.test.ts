@@ -1,4 +1,4 @@
-// Bodies of requests: the limit for one, and the budget for all that are in flight.
+// Tests the size limit for one request body, and the budget for all bodies in flight.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { request } from "node:http";

@@ -1,4 +1,4 @@
-// The rules of redaction: where passwords are found, what stays readable, and what a plan shows of them.
+// Tests redaction: where passwords are found, what stays readable, and what a plan shows of them.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Work that many ask for at once leaves turns of the event loop to others.
+// Tests that a burst of work yields to the event loop between items.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ownTurn } from "../../src/core/async/turns.ts";

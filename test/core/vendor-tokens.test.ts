@@ -1,4 +1,4 @@
-// Well-known tokens are refused where people type them, and redacted wherever else they stand.
+// Tests that well-known token formats are refused in typed input and redacted everywhere else.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { credentialKinds } from "../../src/core/secrets/credentials.ts";

@@ -1,4 +1,4 @@
-// What only terminals understand goes, and no text takes long.
+// Tests that terminal escape codes are removed, and quickly for any input.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withoutColours } from "../../src/core/text/without-colours.ts";

@@ -1,4 +1,4 @@
-// Whatever an editor saves is the same text, or is refused with the place and the probable encoding.
+// Tests that text decodes the same however an editor saved it, or is refused with location and likely encoding.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { gzipSync } from "node:zlib";

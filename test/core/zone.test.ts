@@ -1,4 +1,4 @@
-// What a zone's clocks show, and when: across the nights in which they are put forward and back.
+// Tests conversion between instants and local time across daylight saving changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isZone, momentIn, momentOf, momentText, zonedAt } from "../../src/core/time/zone.ts";

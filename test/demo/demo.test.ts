@@ -1,4 +1,4 @@
-// The demo as a newcomer meets it: it goes on where it ended, and says plainly why it can't start.
+// Tests that the demo resumes where it stopped, and explains why it cannot start.
 
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

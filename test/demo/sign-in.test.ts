@@ -1,4 +1,4 @@
-// The demo's sign-in: its ports stay or move, what people changed stays, and access ends without the bot.
+// Tests the demo's sign-in: port selection, preserved edits, and access that expires without the bot.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The demo's outside systems tell the sample cluster's own story: checkout fails since its release, until it is rolled back.
+// Tests that the demo's fake systems show checkout failing from its bad release until the rollback.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// The bundled program stands alone: threads, what is loaded late, and libraries, without any installed package.
+// Tests that the bundle runs without installed packages, including worker threads and lazily loaded modules.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The Helm chart: rendered by Helm, held to the bot's own configuration, and applied to a real API server that validates it.
+// Tests the Helm chart: renders it, checks its configuration, and applies it to a real API server.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// The chart, rendered by Helm itself as its users do; and what its documents are.
+// Renders the Helm chart with the real Helm and parses its documents.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Runs an image's files as a container engine would: root read-only, as the image's user, first process of its own process tree.
+// Runs an image's files as a container engine would: read-only root, the image's user, and as PID 1.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,4 +1,4 @@
-// The image is held to the repository: what it copies is there, what it runs are the package's scripts, who it runs as is nobody.
+// Checks the Dockerfile: copied files exist, it runs the package's scripts, and its user is unprivileged.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A Dockerfile taken apart, as far as ours goes: stages, their bases, and each instruction in order.
+// Parses our Dockerfile into stages, base images and instructions.
 
 export interface Instruction {
   readonly name: string;

@@ -1,4 +1,4 @@
-// The chart's installation as docs/start/install.md has it: its files and its commands, as they stand there, on a real API server.
+// Runs the chart installation from docs/start/install.md, with its exact files and commands, on a real API server.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The image's own steps, run in a temporary directory in place of a container: what it would hold starts by itself.
+// Runs the Dockerfile's steps in a temporary directory and tests that the result starts on its own.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

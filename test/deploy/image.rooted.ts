@@ -1,4 +1,4 @@
-// The image's files run as a container would run them, as far as it goes without a container engine. Needs root and Debian's tini.
+// Tests the image's files under container-like isolation, without an engine. Needs root and Debian's tini.
 import assert from "node:assert/strict";
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// The image's own steps, carried out in a directory in place of a container.
+// Runs the Dockerfile's steps in a directory instead of a container.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";

@@ -1,4 +1,4 @@
-// Uses what the bot loads late or in threads of its own, and prints what came of each; bundled and run by bundle.test.ts.
+// Exercises the bot's lazily loaded modules and worker threads, and prints the results for bundle.test.ts.
 import { randomBytes } from "node:crypto";
 import { makeMetrics } from "../../src/app/metrics/registry.ts";
 import { listenForOperations } from "../../src/app/operations/listen.ts";

@@ -1,4 +1,4 @@
-// Configurations that are wrong, for the schema that is compiled when the program is built.
+// Invalid configurations for testing the precompiled schema.
 
 /** A mistake of each kind that the schema tells: another key, another type, a pattern, a missing part. */
 export const misshapen = {

@@ -1,4 +1,4 @@
-// What `npm run package` packs: never a package without the program in it.
+// Tests that `npm run package` never packs a package without the built program.
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Reads PromQL with Prometheus's own grammar: what an expression selects and groups by, and what Prometheus would refuse of it.
+// Parses PromQL with Prometheus's grammar, and lists an expression's selectors, groupings and errors.
 import type { SyntaxNode } from "@lezer/common";
 import { parser } from "@prometheus-io/lezer-promql";
 

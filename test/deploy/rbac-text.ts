@@ -1,4 +1,4 @@
-// What `countersign rbac` prints for the account of a release, from a configuration in which people are impersonated.
+// Returns the output of `countersign rbac` for a Helm release's service account, with impersonation configured.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Every expression of the alert rules and the dashboard, held to the metrics that a bot tells.
+// Checks the expressions of the alert rules and the dashboard against the metrics that a bot exposes.
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { type Family, families } from "../../src/app/metrics/families.ts";

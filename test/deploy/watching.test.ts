@@ -1,4 +1,4 @@
-// Alert rules and dashboard are PromQL by Prometheus's own grammar, over metrics that there are; and each alert has its runbook.
+// Tests that alert rules and dashboard are valid PromQL over existing metrics, and that each alert has a runbook.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// What the admission webhook lets through of a canary, of a withdrawn sync and of a Rollout's status.
+// Tests which writes the admission webhook allows for a canary, a withdrawn sync and a Rollout's status.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryRoute } from "../../demo/cluster/seed/storefront.ts";

@@ -1,4 +1,4 @@
-// Cards that were posted before a kill and not recorded: all are found, page by page, among thousands that stand, and nobody waits for it.
+// Tests that cards posted but not recorded before a kill are found among thousands, in pages and without blocking.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";

@@ -1,4 +1,4 @@
-// Texts in another language, such as PromQL, reach the verb as they were typed.
+// Tests that text in another language, such as PromQL, reaches the verb unchanged.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// Which request a command typed again means: one of the very same change, with nothing newer asked for its object.
+// Tests when a repeated command refers to an earlier request: same change, and no newer request for its object.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { KubeObject } from "../../src/core/kube/kube.ts";

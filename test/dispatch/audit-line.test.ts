@@ -1,4 +1,4 @@
-// The line of a record in the audit channel.
+// Tests how an audit record is formatted for the audit channel.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordOf } from "../../src/audit/chain.ts";

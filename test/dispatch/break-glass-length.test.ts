@@ -1,4 +1,4 @@
-// Break-glass and access for a time: no longer than the policy says, and none where it says nothing.
+// Tests that break-glass gives temporary access only up to the policy's limit, and none without a limit.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Request } from "../../src/core/records/request.ts";

@@ -1,4 +1,4 @@
-// The approval card, as it is read on a phone: what the change does and brings; names, digests and known risks stand in the form.
+// Tests that the approval card shows the change and its new risks, and leaves the details to the form.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { riskFactsOf } from "../../src/approvals/risks/risks.ts";

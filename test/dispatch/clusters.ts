@@ -1,4 +1,4 @@
-// Clusters that only find: what a target can mean, without any server.
+// Fake clusters that only look up objects, for tests of target resolution without a server.
 import { asClusterName } from "../../src/core/ids.ts";
 import type { Kind, ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";

@@ -1,4 +1,4 @@
-// Verbs about oneself need no rule; what takes from others needs one that names it; who is not linked is told to sign in.
+// Tests which verbs need no rule, which need a rule that names them, and that unlinked users are told to sign in.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mayEver } from "../../src/approvals/policy/may-ever.ts";

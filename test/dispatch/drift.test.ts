@@ -1,4 +1,4 @@
-// When a plan is asked for anew, those who approved the old one read what is different, whatever it is.
+// Tests that the approvers of an old plan are shown every difference when the plan changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";

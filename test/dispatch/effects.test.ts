@@ -1,4 +1,4 @@
-// A change in an outside system is sent once, found by its key when nobody heard the answer, and read back.
+// Tests that a change in an external system is sent once, found by its key after a lost response, and verified.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

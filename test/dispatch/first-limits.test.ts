@@ -1,4 +1,4 @@
-// Limits come before anything is recorded, and what a person is told is true: after a vote, and while nothing may be changed.
+// Tests that rate limits apply before anything is recorded, and that replies stay true while changes are blocked.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// How long the Spark Operator is waited for, by what it has done so far.
+// Tests how long the bot waits for the Spark Operator, depending on its progress.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";

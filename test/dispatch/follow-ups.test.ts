@@ -1,4 +1,4 @@
-// Follow-ups on a real store and the trackers' stand-ins. The test runs the jobs and moves the clock.
+// Tests incident follow-ups on a real store with fake trackers. The test runs the jobs and moves the clock.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { features } from "../../src/app/features.ts";

@@ -1,4 +1,4 @@
-// Without a fresh view of the freezes nothing is changed, and what is not a list of freezes is no view.
+// Tests that nothing is changed without a fresh, valid list of freezes.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { timesOf } from "../../src/approvals/freezes/freeze-times.ts";

@@ -1,4 +1,4 @@
-// What a runner holds and another one took: locks that are the winner's stay, and a watch that is another's ends.
+// Tests a runner that loses its claim: it leaves the winner's locks in place and stops its watch.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";

@@ -1,4 +1,4 @@
-// Slack lets people type 40,000 characters: none of them keep everybody else waiting.
+// Tests that a command of 40,000 characters, Slack's maximum, is parsed without blocking others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// Right before a change, everybody whose being there lets it is looked up anew.
+// Tests that everybody whose approval allows a change is looked up again right before it runs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName, type GroupName } from "../../src/core/ids.ts";

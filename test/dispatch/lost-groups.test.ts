@@ -1,4 +1,4 @@
-// Requests that wait for a group which is gone are looked for again: one that was approved may come back to waiting.
+// Tests that requests waiting for a removed group are polled for, since an approved one can become pending again.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";

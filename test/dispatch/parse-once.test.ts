@@ -1,4 +1,4 @@
-// Texts that come again are not taken apart again, and mean the same.
+// Tests that repeated command texts are served from the parse cache with the same result.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

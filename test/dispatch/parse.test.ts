@@ -1,4 +1,4 @@
-// The grammar: from what was typed to the verb and its parameters.
+// Tests the command grammar, from typed text to the verb and its parameters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// What the digest covers of risk facts: their kinds, and of fields taken over which and whose; and of a planned start, when.
+// Tests which parts of risks and of a planned start time the plan digest covers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RiskFact } from "../../src/core/policy/risk.ts";

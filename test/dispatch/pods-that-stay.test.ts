@@ -1,4 +1,4 @@
-// What is countersigned stays the same while pods become ready, or cease to be.
+// Tests that an approved plan stays the same while pods become ready or unready.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { KubeObject } from "../../src/core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// How far a rollout is, on the request's card.
+// Tests the rollout progress shown on a request's card.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// What the policy is asked about a plan: one place for each state of each object.
+// Tests the policy question for a plan: one scope for each state of each object.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

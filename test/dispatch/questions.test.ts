@@ -1,4 +1,4 @@
-// What people ask in a channel at night is understood as `diagnose`.
+// Tests that natural questions such as "why is checkout broken" are parsed as `diagnose`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// What a target means: given, from the thread, from the channel, or by being the only one. Never by guessing.
+// Tests target resolution: explicit, from the thread, from the channel or by a unique match, never by guessing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// Whoever asked, gains or wrote it does not review a break-glass use either.
+// Tests that the requester, beneficiary or author of a request cannot review its break-glass use.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";

@@ -1,4 +1,4 @@
-// "You are not signed in" is said first only where signing in may help; else what helps stands there alone.
+// Tests that a refusal starts with "You are not signed in" only if signing in could help.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { People } from "../../src/core/ports/people.ts";

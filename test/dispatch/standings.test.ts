@@ -1,4 +1,4 @@
-// Who is told to be able to approve: never whoever asked, under whatever id they are known by now.
+// Tests that the requester is never listed as an eligible approver, under any of their ids.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";

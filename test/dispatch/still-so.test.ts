@@ -1,4 +1,4 @@
-// "present" is said of an object only while it holds what was written.
+// Tests that an object counts as "present" only while it still holds what was written.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asClusterName } from "../../src/core/ids.ts";

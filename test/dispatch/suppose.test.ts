@@ -1,4 +1,4 @@
-// What can-i and the policy's cases ask about a verb that asks whichever system is configured.
+// Tests the simulated policy question of `can-i` and policy cases for verbs that use any configured system.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// A target, taken apart.
+// Tests how a typed target is split into its parts.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Usage lines and the catalogue are made from the verbs themselves.
+// Tests that usage lines and the verb catalogue are generated from the verb definitions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// Watching a result while the store is away: the process stays up, and the watching ends cleanly.
+// Tests that verifying a result while the store is down ends cleanly and does not crash the process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";

@@ -1,4 +1,4 @@
-// The one way in for votes, with and without the sign-in that they take; nothing is executed before its time.
+// Tests the entry point for votes, with and without step-up, and that nothing is executed early.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { features } from "../../src/app/features.ts";

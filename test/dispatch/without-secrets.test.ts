@@ -1,4 +1,4 @@
-// What of a plan's objects is hidden, and what stays as it was: digests of stored requests, and the way back.
+// Tests what is redacted in a plan's objects, and that stored digests and the undo stay unchanged.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Words as phones, Macs and Slack send them.
+// Tests tokenizing commands as phones, Macs and Slack send them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

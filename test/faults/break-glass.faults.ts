@@ -1,4 +1,4 @@
-// Break-glass is impossible while the audit log can't be written, or is sealed; nobody is half told.
+// Tests that break-glass is refused, with no partial notifications, while the audit log is unwritable or locked.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeDispatch } from "../../src/app/dispatch.ts";

@@ -1,4 +1,4 @@
-// PostgreSQL is gone: people, `/readyz` and the log are told the cause with its address, and the log holds one line of it, not thousands.
+// Tests that a PostgreSQL outage is reported to users, `/readyz` and one log line, with cause and address.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";

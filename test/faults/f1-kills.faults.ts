@@ -1,4 +1,4 @@
-// F1: kill -9 at every named point and at random moments; the story comes to its end all the same, once, and truthfully.
+// F1: kills the bot at every named point and at random; each request still completes once and is reported truly.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";

@@ -1,4 +1,4 @@
-// F11: lives of requests by chance, in the code and in a reference model that was written without looking at it.
+// F11: compares random request lifecycles in the code with an independently written reference model.
 import { test } from "node:test";
 import { livesAgree } from "../approvals/lives.ts";
 import { givenSeed } from "./history/chance.ts";

@@ -1,4 +1,4 @@
-// F12: kill -9 anywhere in a run; each step takes effect once and in its order, and a schedule's time starts one run.
+// F12: kills the bot anywhere in a runbook run; steps take effect once and in order, and a schedule fires once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";

@@ -1,4 +1,4 @@
-// F13: kill -9 anywhere in a drill; its fault is made at most once, and is always undone.
+// F13: kills the bot anywhere in a drill; the drill's fault is injected at most once and is always undone.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";

@@ -1,4 +1,4 @@
-// F14: kill -9 at each step of an incident's opening; the next start goes on, and nothing is there twice.
+// F14: kills the bot at each step of opening an incident; the next start resumes and duplicates nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";

@@ -1,4 +1,4 @@
-// F2: many requests, each voted on, denied, cancelled and clicked twice at the same moment: each runs once or not at all.
+// F2: sends concurrent votes, denials, cancellations and double clicks; each request runs at most once.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// F3: thousands of forged, mutated, replayed, future, stale and retried requests at the whole bot: no effect, and honest ones go through.
+// F3: sends thousands of forged, replayed, stale and retried Slack requests; only genuine ones take effect.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rereading } from "../../demo/bot.ts";

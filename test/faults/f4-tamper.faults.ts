@@ -1,4 +1,4 @@
-// F4: logs of every length, anchored anywhere, tampered with in every way: all seen, and the first bad record named.
+// F4: tampers with audit logs of any length and checkpoint position; verification names the first bad record.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";

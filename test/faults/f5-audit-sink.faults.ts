@@ -1,4 +1,4 @@
-// F5: every way in which the disk of the record can fail: nothing is changed meanwhile, people are told, and it goes on by itself.
+// F5: fails the audit log's disk in every way; nothing changes meanwhile, users are told, and the bot recovers.
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

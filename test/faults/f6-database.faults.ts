@@ -1,4 +1,4 @@
-// F6: PostgreSQL dies in the middle of work and comes back, or a standby takes over: with all that was acknowledged, or without.
+// F6: PostgreSQL dies under load and restarts, or a standby takes over with or without all acknowledged writes.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

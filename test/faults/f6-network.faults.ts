@@ -1,4 +1,4 @@
-// F6: bad networks between the bot and Kubernetes, Slack's Web API and its socket: unknown is looked up, never sent blindly again.
+// F6: breaks the network to Kubernetes and Slack; an unknown outcome is looked up, never blindly resent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// F6: Redis is flushed, killed, full and hanging in the middle of work: the store is the truth, and a queue only hints.
+// F6: Redis is flushed, killed, full or hanging under load; the store stays the source of truth.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";

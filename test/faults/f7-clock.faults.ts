@@ -1,4 +1,4 @@
-// F7: the clock of the bot's machine jumps by minutes, hours and a day, either way: nothing is early, late or approved anew.
+// F7: the machine's clock jumps by up to a day in either direction; nothing runs early or late or is reapproved.
 import assert from "node:assert/strict";
 import { existsSync, globSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

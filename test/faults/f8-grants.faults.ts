@@ -1,4 +1,4 @@
-// F8: access for a time ends while the bot is dead, by the reaper; and without one, as soon as the bot is back.
+// F8: the reaper ends temporary access while the bot is down; without a reaper, the bot ends it on restart.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// F9: hostile manifests, strings and sizes at the whole bot: it answers in words, stays up, and its main loop goes on.
+// F9: sends hostile manifests, strings and sizes to the bot; it replies, stays up and keeps its main loop running.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

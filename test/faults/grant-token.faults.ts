@@ -1,4 +1,4 @@
-// F1 for tokens: a bot killed at any step between the intent and the binding gives one working token, which nothing holds in the clear.
+// F1 for grant tokens: a bot killed between intent and binding issues one working token, never stored in clear.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

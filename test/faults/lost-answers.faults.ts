@@ -1,4 +1,4 @@
-// F6: an answer that never came is looked up; nothing is repeated blindly and nothing lands late.
+// F6: after a lost response the outcome is looked up; nothing is blindly repeated and no write lands late.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";

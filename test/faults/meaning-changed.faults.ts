@@ -1,4 +1,4 @@
-// What is approved is what runs. Whatever changes its meaning between asking and writing runs nothing; all else runs.
+// Tests that a request does not run if its meaning changes before the write, and runs despite other changes.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// One target, several requests; and results that are only called done when they were read back.
+// Tests several requests for one target, and that a result counts as done only after it is read back.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// `npm run test:faults -- [--minutes N] [--seed N] [--part F2] [--replay FILE]`: the fault programme and its table of figures.
+// `npm run test:faults -- [--minutes N] [--seed N] [--part F2] [--replay FILE]`: runs and reports the fault tests.
 import { spawn } from "node:child_process";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

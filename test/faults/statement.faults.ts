@@ -1,4 +1,4 @@
-// F1 for the approval service: a bot killed at any step around the signing gives one statement, and it is the approval.
+// F1 for the approval service: a bot killed around signing issues exactly one statement, the approval.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";

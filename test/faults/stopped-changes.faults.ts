@@ -1,4 +1,4 @@
-// Whatever stops changes is seen everywhere with the same cause, and what its runbook says mends it.
+// Tests that each cause of blocked changes is reported the same everywhere, and that its runbook fixes it.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

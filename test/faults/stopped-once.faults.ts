@@ -1,4 +1,4 @@
-// A process that stood still (SIGSTOP) between intent and send, and was overtaken, writes nothing late.
+// Tests that a process paused (SIGSTOP) between intent and send writes nothing after somebody else's change.
 import { test } from "node:test";
 import { standStill } from "../support/standing.ts";
 import { shop } from "../support/story.ts";

@@ -1,4 +1,4 @@
-// A process that stood still for longer than its lease: the write of the old claim is never sent, the new claim's once.
+// Tests a process paused for longer than its lease: the old claim never writes, and the new claim writes once.
 import { test } from "node:test";
 import { standStill } from "../support/standing.ts";
 

@@ -1,4 +1,4 @@
-// F5: what cannot be recorded does not happen; the person is told at once, and it goes on when the disk does.
+// F5: nothing happens that cannot be recorded; the user is told at once, and work resumes when the disk recovers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { breakStore, mendStore } from "../support/failing-store.ts";

@@ -1,4 +1,4 @@
-// What was true when somebody voted must still be true when it starts.
+// Tests that a voter who was eligible at the vote must still be eligible when execution starts.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

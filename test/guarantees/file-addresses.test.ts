@@ -1,4 +1,4 @@
-// The bot's token goes to Slack's file host and nowhere else, however an address is written.
+// Tests that the bot's token is sent only to Slack's file host, however a URL is written.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allowedUrl } from "../../src/integrations/slack/files.ts";

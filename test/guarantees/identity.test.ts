@@ -1,4 +1,4 @@
-// What an admin of the workspace can write into a profile changes nobody's authority.
+// Tests that editing a Slack profile changes nobody's authority.
 import { test } from "node:test";
 import { ana, ben, dev, startTown } from "../support/town.ts";
 

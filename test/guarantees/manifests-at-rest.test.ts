@@ -1,4 +1,4 @@
-// What a manifest holds stands in the data directory only encrypted, whatever it changes, and is erased at the end.
+// Tests that manifest content is stored only encrypted in the data directory, and is erased at the end.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

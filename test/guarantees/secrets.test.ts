@@ -1,4 +1,4 @@
-// Canary secrets planted wherever a cluster holds text reach neither Slack, nor the log, nor the record.
+// Tests that marked secrets planted anywhere in a cluster reach neither Slack, the log nor the audit log.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

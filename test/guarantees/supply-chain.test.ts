@@ -1,4 +1,4 @@
-// What is installed is what was locked, and installing runs nobody's code.
+// Tests that installed packages match the lock file, and that installing runs no third-party scripts.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// When a link may be made: one active account per subject, one subject per account.
+// Tests when an identity may be linked: one active account per subject, and one subject per account.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../src/core/refusal.ts";

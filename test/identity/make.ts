@@ -1,4 +1,4 @@
-// Links, people and groups as the tests of identity need them.
+// Builds links, people and groups for the identity tests.
 import { asGroupName } from "../../src/core/ids.ts";
 import { humanOf, type Link, type Person, type SlackAccount } from "../../src/core/person.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";

@@ -1,4 +1,4 @@
-// Groups: where they come from, which are weak, and how sure we are of a person.
+// Tests group membership: its sources, which groups are weak, and a person's assurance level.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName } from "../../src/core/ids.ts";

@@ -1,4 +1,4 @@
-// Links over Slack's directory: one human per subject, and nothing by names.
+// Tests identity links on top of Slack's directory: one human per subject, and no matching by name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// The life of a sign-in: one browser, ten minutes, one order, once.
+// Tests the lifecycle of a sign-in session: one browser, ten minutes, a fixed order of steps and a single use.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Calls of an endpoint: where they can go, and what their answers mean.
+// Tests calls to configured endpoints: where they may go, and how their responses are interpreted.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// What log systems leave out, each in its own way, is said; and each is asked with the credential and tenant that it wants.
+// Tests that each log system's partial results are reported, and that it gets the right credential and tenant.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Kept, LogSearch, Sought } from "../../src/core/ports/log-search.ts";

@@ -1,4 +1,4 @@
-// Every log system of the list keeps the contract, on its stand-in.
+// Runs the log search contract against the fake of every log system.
 
 import assert from "node:assert/strict";
 import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";

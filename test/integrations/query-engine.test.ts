@@ -1,4 +1,4 @@
-// What is the query engine's own: two dialects, redacted SQL, and a kill that is believed only when the engine shows it.
+// Tests the query engine integration: two dialects, redacted SQL, and kills confirmed by the engine.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Every outside system of the list that is asked over HTTPS keeps the contract.
+// Runs the system and effect contracts against every external system that uses HTTPS.
 import { systems } from "../../src/integrations/index.ts";
 import { isOverHttps } from "../../src/integrations/system/over-nats.ts";
 import { effectContract } from "../contracts/system-effects.ts";

@@ -1,4 +1,4 @@
-// What trace systems leave out, each in its own way, is said; and links lead to the address that people use.
+// Tests that each trace system's partial results are reported, and that links use its public address.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { SoughtTraces } from "../../src/core/ports/trace-search.ts";

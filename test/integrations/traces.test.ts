@@ -1,4 +1,4 @@
-// Every trace system of the list keeps the contract, on its stand-in.
+// Runs the trace search contract against the fake of every trace system.
 import assert from "node:assert/strict";
 import { systems } from "../../src/integrations/index.ts";
 import { openedOn } from "../contracts/systems.ts";

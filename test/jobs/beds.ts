@@ -1,4 +1,4 @@
-// Stores, clocks and runners for the contract of jobs.
+// Builds the store, clock and runners for the job contract without a queue.
 import type { TestContext } from "node:test";
 import type { Jobs, JobsOptions } from "../../src/core/ports/jobs.ts";
 import { startEmbeddedJobs } from "../../src/jobs/embedded.ts";

@@ -1,4 +1,4 @@
-// The contract of jobs without a queue.
+// Runs the job contract without a queue.
 import { jobsContract } from "../contracts/jobs.ts";
 import { embeddedBed } from "./beds.ts";
 

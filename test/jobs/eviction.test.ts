@@ -1,4 +1,4 @@
-// What BullMQ would print of a Redis that throws keys away goes to the log, and nothing else that it reads there changes.
+// Tests that BullMQ's warning about Redis key eviction goes to the log, and that other INFO fields are unchanged.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { tellEviction } from "../../src/jobs/bullmq/eviction.ts";

@@ -1,4 +1,4 @@
-// With a queue that lies in every way a queue can: what is done is what the store says, once, and in its time.
+// Tests that jobs run once and on time, as the store says, however unreliable the queue is.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";

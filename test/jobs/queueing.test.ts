@@ -1,4 +1,4 @@
-// What a job waits for is found while jobs are claimed, which is a transaction, and told in one of its own.
+// Tests that a job's wait is detected in the claim's transaction and reported in a separate one.
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// What REDIS_URL may say, what is wrong with it in words, and that its password is in none of them.
+// Tests parsing of REDIS_URL, and that its error messages never contain the password.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";

@@ -1,4 +1,4 @@
-// Whose turn it is, as a table.
+// Table tests of which job runs next.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { StandingJob } from "../../src/core/ports/store.ts";

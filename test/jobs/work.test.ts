@@ -1,4 +1,4 @@
-// Taking jobs in hand: whatever the caller believed when it asked, the store's claims and turns of that moment decide.
+// Tests that claiming jobs follows the store's current claims and queue order, not the caller's stale view.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Work } from "../../src/jobs/work.ts";

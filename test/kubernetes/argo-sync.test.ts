@@ -1,4 +1,4 @@
-// Sync windows as Argo CD reads them, and which operation the bot may stop.
+// Tests that sync windows are read as Argo CD reads them, and which sync operation the bot may stop.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";

@@ -1,4 +1,4 @@
-// When a backup, a restore or a new database has come to its end.
+// Tests when a backup, a restore or a new database counts as finished.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { completionOf, hasEnd } from "../../src/kubernetes/completion.ts";

@@ -1,4 +1,4 @@
-// Which pods a drain evicts, and what each of them loses.
+// Tests which pods a drain evicts, and what each of them loses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Fields by the names that the API server gives them: found, and taken out of a manifest.
+// Tests finding and removing manifest fields by the paths that the API server uses.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fieldAt, withoutFields } from "../../src/kubernetes/field-path.ts";

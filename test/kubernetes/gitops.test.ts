@@ -1,4 +1,4 @@
-// What Argo CD's and Flux's objects mean: who owns what, what is reverted, and when a sync is done.
+// Tests reading Argo CD and Flux objects: what they own, what they revert, and when a sync is done.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";

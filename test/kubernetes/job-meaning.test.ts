@@ -1,4 +1,4 @@
-// A Job's own uid in its labels and selector is no part of what it means: every dry run makes another.
+// Tests that a Job's own uid in its labels and selector is ignored in comparisons, since each dry run changes it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { meaningOf } from "../../src/kubernetes/normalise.ts";

@@ -1,4 +1,4 @@
-// Zeros that the API server leaves out: a change to or from one is shown as what it is, on the card and in the attached diff.
+// Tests that a change to or from a zero value, which the API server omits, shows on the card and in the diff.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diffAttachment, planParts } from "../../src/changes/render/request.ts";

@@ -1,4 +1,4 @@
-// Meaning, differences and redaction: what counts, what is shown, what never leaves.
+// Tests object comparison, diffs and redaction: what counts as a change, what is shown and what is hidden.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { applyPatch } from "diff";

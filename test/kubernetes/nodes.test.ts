@@ -1,4 +1,4 @@
-// Which nodes new pods may come to.
+// Tests which nodes accept new pods.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// The pods of a workload are known by their names alone, as the controllers make them.
+// Tests matching pods to a workload by the names that controllers give them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isGenerated, podsOf } from "../../src/kubernetes/pod-names.ts";

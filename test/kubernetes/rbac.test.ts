@@ -1,4 +1,4 @@
-// Rights on what is in no namespace: printed for whoever needs them, and never beyond where approvals reach.
+// Tests that cluster-scoped rights are printed where needed, and never exceed the reach of approvals.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Values of Secrets are found wherever else they stand, however they are written and packed.
+// Tests that Secret values are found anywhere else, however they are encoded or packed.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { deflateSync, gzipSync, zstdCompressSync } from "node:zlib";

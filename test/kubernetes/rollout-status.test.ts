@@ -1,4 +1,4 @@
-// Rollout status says what kubectl says, condition by condition.
+// Tests that rollout status matches kubectl's, condition by condition.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Spark's units and settings as Spark reads them, the advice, and the judge.
+// Tests parsing of Spark's units and settings, the advice given, and the verification of results.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { costOf, hourlyCost } from "../../src/commands/spark/applications/cost.ts";

@@ -1,4 +1,4 @@
-// Versions are compared across clusters and over time.
+// Tests comparing versions across clusters and over time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compareVersions, movedVersions, runningIn } from "../../src/kubernetes/versions.ts";

@@ -1,4 +1,4 @@
-// Ages, quantities, history, ownership and health read Kubernetes as kubectl does.
+// Tests that ages, quantities, history, ownership and health are read as kubectl reads them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

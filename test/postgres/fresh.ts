@@ -1,4 +1,4 @@
-// A database of its own for each test, and stores on it.
+// Creates a new PostgreSQL database for each test, and opens stores on it.
 import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
 import pg from "pg";

@@ -1,4 +1,4 @@
-// For `node --test --test-global-setup=test/postgres/global.ts`: one database server for all test files of a run.
+// Global test setup (`--test-global-setup`) that starts one PostgreSQL server for all test files.
 import { type Server, startServer } from "./server.ts";
 
 let server: Server | undefined;

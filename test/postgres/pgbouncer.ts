@@ -1,4 +1,4 @@
-// Debian's PgBouncer in front of the tier's server, on the loopback; it cannot outlive this process.
+// Starts Debian's PgBouncer on loopback in front of the test server. It cannot outlive this process.
 import { chown, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// The bot as its users run it, `countersign start`, on one database: each a process of its own, with the same keys.
+// Starts `countersign start` processes that share one database and the same keys.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { tmpdir } from "node:os";

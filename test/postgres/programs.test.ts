@@ -1,4 +1,4 @@
-// Without PostgreSQL the tier fails, and says how to get it.
+// Tests that the PostgreSQL tier fails with install instructions when PostgreSQL is missing.
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

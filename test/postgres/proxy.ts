@@ -1,4 +1,4 @@
-// A TCP proxy before the database that cuts, swallows and hangs at chosen words: for faults of the network.
+// A TCP proxy in front of the database that cuts, drops or hangs traffic at a chosen text, to simulate faults.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import type { TestContext } from "node:test";

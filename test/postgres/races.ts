@@ -1,4 +1,4 @@
-// Runs several processes against one database and gathers what each of them says.
+// Runs several processes against one database and collects their output.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";

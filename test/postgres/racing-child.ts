@@ -1,4 +1,4 @@
-// One of several processes that race each other on one database: it does what it is told and says what it won.
+// Child process that races others on one database and prints the rounds that it won.
 import { sealRecord } from "../../src/audit/chain.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { localClock } from "../../src/core/time/system-clock.ts";

@@ -1,4 +1,4 @@
-// Bots on one database in this process: each with a data directory of its own, the same keys and the same checkpoints.
+// Starts bots in this process that share a database, keys and checkpoints, each with its own data directory.
 
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A PostgreSQL server in a directory of its own, on the loopback, that cannot outlive this process and can be stopped and restarted.
+// Starts a temporary PostgreSQL server on loopback that can be restarted and cannot outlive this process.
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmod, chown, mkdtemp, readdir, rm, stat, writeFile } from "node:fs/promises";

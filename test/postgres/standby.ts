@@ -1,4 +1,4 @@
-// A streaming standby of a server: copied by pg_basebackup, kept up by replication, promoted by pg_ctl.
+// Starts a streaming PostgreSQL standby with pg_basebackup, and promotes it with pg_ctl.
 import { execFile } from "node:child_process";
 import { chmod, chown, mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";

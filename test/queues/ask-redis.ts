@@ -1,4 +1,4 @@
-// One command to one Redis, as an operator types it.
+// Sends one command to a Redis server.
 import { Redis } from "ioredis";
 
 export async function ask(url: string, command: string, ...args: readonly string[]): Promise<unknown> {

@@ -1,4 +1,4 @@
-// Queues on real servers for the contract of jobs and its faults.
+// Sets up queues on real servers for the job contract and the queue fault tests.
 import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";

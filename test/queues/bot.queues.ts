@@ -1,4 +1,4 @@
-// The whole bot with its jobs on Redis: a rollback is countersigned and done, also while Redis is away, which is told; doctor sees both.
+// Tests the whole bot with jobs on Redis: a rollback completes even while Redis is down, and `doctor` reports it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Patient } from "../../src/cli/doctor/finding.ts";

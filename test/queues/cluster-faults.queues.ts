@@ -1,4 +1,4 @@
-// A node of a Redis Cluster killed, with the queue's keys or without, under load.
+// Tests jobs under load while a Redis Cluster node, with or without the queue's keys, is killed.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";

@@ -1,4 +1,4 @@
-// The contract of jobs on a Redis Cluster of three masters, each of its tests with a prefix of its own.
+// Runs the job contract on a Redis Cluster of three masters, with a separate key prefix for each test.
 import { after, before } from "node:test";
 import { jobsContract } from "../contracts/jobs.ts";
 import { queuedBed, redisSource } from "./beds.ts";

@@ -1,4 +1,4 @@
-// The contract of jobs with BullMQ's queue, on Redis and on PostgreSQL.
+// Runs the job contract with BullMQ, on Redis and on PostgreSQL.
 import { jobsContract } from "../contracts/jobs.ts";
 import { storeAt } from "../postgres/fresh.ts";
 import { given, postgresSource, queuedBed, redisSource } from "./beds.ts";

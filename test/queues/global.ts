@@ -1,4 +1,4 @@
-// For `node --test --test-global-setup=test/queues/global.ts`: one Redis and one PostgreSQL for all test files of a run.
+// Global test setup (`--test-global-setup`) that starts one Redis and one PostgreSQL for all queue tests.
 
 import { findPrograms } from "../postgres/programs.ts";
 import { startServer } from "../postgres/server.ts";

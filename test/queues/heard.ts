@@ -1,4 +1,4 @@
-// Which hints a queue gave, so that a test can tell a job that was hinted at from one that the store's sweep found.
+// Records a queue's hints, so that a test can tell a hinted job from one that the store's sweep found.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import type { QueueSource } from "../../src/jobs/queue.ts";

@@ -1,4 +1,4 @@
-// Jobs put under faults, and the proof that each was done once, by one runner at a time.
+// Enqueues jobs during faults, and checks that each ran once and on one runner at a time.
 import assert from "node:assert/strict";
 import type { JobHandlers } from "../../src/core/ports/jobs.ts";
 import { aJob, handledBy, put, until } from "../contracts/jobs.ts";

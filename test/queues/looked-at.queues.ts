@@ -1,4 +1,4 @@
-// What doctor sees of a queue on real servers, and that BullMQ prints nothing by itself.
+// Tests what `doctor` reports about a queue on real servers, and that BullMQ prints nothing itself.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LogFields } from "../../src/core/ports/log.ts";

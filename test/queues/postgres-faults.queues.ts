@@ -1,4 +1,4 @@
-// PostgreSQL killed and started again, and BullMQ's tables emptied: nothing is lost, nothing is done twice.
+// Tests that no job is lost or repeated when PostgreSQL restarts or BullMQ's tables are emptied.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";

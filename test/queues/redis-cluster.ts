@@ -1,4 +1,4 @@
-// A Redis Cluster of three masters on the loopback, and a replica for one of them where it is asked for.
+// Starts a Redis Cluster of three masters on loopback, with an optional replica for one of them.
 import assert from "node:assert/strict";
 import { freePorts } from "../cluster/ports.ts";
 import { until } from "../contracts/jobs.ts";

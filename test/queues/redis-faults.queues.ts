@@ -1,4 +1,4 @@
-// Redis flushed, restarted, away, hanging and full: nothing is lost, nothing is done twice, and the state is told.
+// Tests that no job is lost or repeated, and the state is reported, when Redis is flushed, down, hanging or full.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Redis } from "ioredis";

@@ -1,4 +1,4 @@
-// A Redis server in a directory of its own, on the loopback, that cannot outlive this process and can be killed and started again.
+// Starts a temporary Redis server on loopback that can be killed and restarted and cannot outlive this process.
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { connect } from "node:net";

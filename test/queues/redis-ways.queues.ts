@@ -1,4 +1,4 @@
-// The ways to a Redis: with a password, over TLS, found by sentinels, and a cluster; and no password is ever printed.
+// Tests connecting to Redis with a password, TLS, Sentinel or Cluster, and that no password is printed.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// A master, a replica and three sentinels that watch them, all with passwords, on the loopback.
+// Starts a Redis master, a replica and three sentinels on loopback, all with passwords.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

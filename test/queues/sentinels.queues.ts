@@ -1,4 +1,4 @@
-// A Sentinel failover under a running queue: the master killed, or hanging with the sentinel beside it.
+// Tests a Sentinel failover under a running queue, with the master killed or hanging along with one sentinel.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";

@@ -1,4 +1,4 @@
-// Scripts that were written for a release run today: every command of its command line, with each of its flags.
+// Tests that every CLI command and flag of each past release still works.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// A configuration that was written for a release means today what it meant then: every key, every kind of value, the example with its cases.
+// Tests that each past release's configuration keys, value types and example keep their meaning.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

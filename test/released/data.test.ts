@@ -1,4 +1,4 @@
-// What a release stored opens whole: its log, requests, grants, freezes and links, and what waited goes on.
+// Tests that each past release's stored data opens fully, and that its pending work continues.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve, cardSays } from "../support/talk.ts";

@@ -1,4 +1,4 @@
-// Documents that a JSON Schema takes: each key of it with each kind of value, in the smallest document that may hold it.
+// Generates the smallest valid document for each key and value type of a JSON Schema.
 import fc from "fast-check";
 import type { Schema } from "../../src/core/config/settings.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// The Helm rollback that waits in the store of 886f920, carried out by the real `helm`. `npm test` does the same with a fake.
+// Runs the pending Helm rollback from the store of 886f920 with the real `helm`. `npm test` uses a fake.
 import { test } from "node:test";
 import { programsFor } from "../cluster/build.ts";
 import { keptDemo } from "./kept-demo.ts";

@@ -1,4 +1,4 @@
-// The demo as a release left it on the disk, opened by today's program at the time when it was stopped.
+// Opens the demo data that a past release saved, with the current program and the clock set to when it stopped.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

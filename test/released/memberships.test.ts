@@ -1,4 +1,4 @@
-// Memberships that 3b64685 planned: one waits for votes, of the other the bot was killed between its record and the answer.
+// Tests two membership grants planned by 3b64685: one pending, and one interrupted before its response arrived.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// What a release stored opens whole after `countersign move` into PostgreSQL, too.
+// Tests that each past release's stored data opens fully after `countersign move` into PostgreSQL.
 import assert from "node:assert/strict";
 import { runCli } from "../cli/capture.ts";
 import { freshDatabase } from "../postgres/fresh.ts";

@@ -1,4 +1,4 @@
-// What stands around a bot and was set up for a release works today: the app in Slack, the environment, probes, dashboards, the chart's values.
+// Tests that a past release's Slack app, environment, probes, dashboards and chart values still work.
 import assert from "node:assert/strict";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

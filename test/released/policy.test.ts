@@ -1,4 +1,4 @@
-// No policy of a release is weaker today: what was refused is refused, and who could not approve alone still can't.
+// Tests that no past release's policy decides more leniently with the current program.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

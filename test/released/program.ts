@@ -1,4 +1,4 @@
-// A release's own program, as `npm run build` made it then, to run it beside today's.
+// Unpacks a past release's built program, to run it beside the current one.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Questions to the example policy, the same in every release, and its answers in a form that lasts: allowed, refused, or by whom it is approved.
+// Fixed questions to the example policy, and its answers in a stable form: allowed, refused, or who must approve.
 import { mayBreak } from "../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";

@@ -1,4 +1,4 @@
-// What each release offered, as its folder here keeps it.
+// Loads the recorded interface of each past release from its folder.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,4 @@
-// A bot that has every route switched on: Slack over HTTP, sign-in, agents, the approval service and the three webhooks.
+// Starts a bot with every route enabled: Slack over HTTP, sign-in, agents, approval service and three webhooks.
 import { generateKeyPairSync } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// How commands are understood and answered: a release's own examples, typed to a bot that has what they speak of.
+// Types a release's example commands to a bot, and records how each is parsed and answered.
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";

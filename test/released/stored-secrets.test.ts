@@ -1,4 +1,4 @@
-// 886f920 stored plans with passwords in them. Its own program writes such a plan here, and today's shows and runs it.
+// Tests that the current program shows and runs a plan with passwords that the program of 886f920 stored.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pace } from "../support/procedures.ts";

@@ -1,4 +1,4 @@
-// The tests of each release's data directory, in the order in which they run.
+// Lists the tests of each past release's data directory, in the order in which they run.
 import type { Story } from "./story.ts";
 import { story3b64685 } from "./story-3b64685.ts";
 import { goesOn } from "./story-886f920-goes-on.ts";

@@ -1,4 +1,4 @@
-// What the demo of 3b64685 left on its disk, and what becomes of it: the same on every kind of store.
+// Tests the data that the demo of 3b64685 saved, on any kind of store.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// What was under way in the store of 886f920 goes on: people work on it, and each timer ends or starts its work when it is due.
+// Tests that work in progress in the store of 886f920 continues, and that each timer fires when due.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent } from "../../demo/cluster/seed/storefront.ts";

@@ -1,4 +1,4 @@
-// Everything in the data directory of 886f920 shows as that program showed it. Times are of 2026-12-26 unless a day is named.
+// Tests that the data of 886f920 displays as it did in that release. Times are on 2026-12-26 unless stated.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { tell } from "../support/talk.ts";

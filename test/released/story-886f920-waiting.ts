@@ -1,4 +1,4 @@
-// The nine requests that wait in the store of 886f920 run with Ben's vote of then and one more. None is asked anew.
+// Tests that the nine pending requests of 886f920 run with Ben's stored vote plus one, without being replanned.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createLocalJWKSet, type JSONWebKeySet, jwtVerify } from "jose";

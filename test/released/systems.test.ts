@@ -1,4 +1,4 @@
-// A release's example policy names no outside system, so it opens none: neither those of then nor those that came later.
+// Tests that a past release's example policy, which names no external system, opens none, old or new.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// A usage line as words that can be typed: the command, what it needs, and each of its flags.
+// Parses a CLI usage line into its command, operands and flags.
 
 export interface Usage {
   readonly text: string;

@@ -1,4 +1,4 @@
-// Whatever was typed for a release is understood and answered today: each verb with its parameters, and each of its examples.
+// Tests that every verb, parameter and example of each past release is still understood and answered.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

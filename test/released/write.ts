@@ -1,4 +1,4 @@
-// Keeps what today's program offers as a release: node test/released/write.ts NAME
+// Records the current program's interface as a release: node test/released/write.ts NAME
 import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

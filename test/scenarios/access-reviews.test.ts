@@ -1,4 +1,4 @@
-// An access review through the whole bot, and its outcome in the auditor's bundle.
+// Tests an access review through the whole bot, and its outcome in the auditor's bundle.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The adapters of the kit through a whole bot: their printed manifests, a form, and a run on the platform's stand-in.
+// Tests the operator-kit adapters through the whole bot: printed manifests, a form, and a run on a fake platform.
 import assert from "node:assert/strict";
 import { after, mock, test } from "node:test";
 import { operator as operatorCommand } from "../../src/cli/operator.ts";

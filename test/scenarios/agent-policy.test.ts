@@ -1,4 +1,4 @@
-// An agent stays the agent for the whole life of its request, and `halt agents` stops it alone. People need nobody here.
+// Tests that agent rules hold for a request's whole lifecycle, and that `halt agents` stops only agents.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";

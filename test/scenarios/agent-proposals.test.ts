@@ -1,4 +1,4 @@
-// What becomes of an agent's proposals: one card however often it asks, limits, and words that say who wrote them.
+// Tests an agent's proposals: one card for repeats, rate limits, and attribution of the agent's text.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";

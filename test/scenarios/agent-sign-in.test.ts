@@ -1,4 +1,4 @@
-// In the whole bot with the demo's provider: an agent that knows only the address, and one that starts `countersign mcp`.
+// Tests agent sign-in at the demo's provider, both from the bot's address alone and through `countersign mcp`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client } from "@modelcontextprotocol/client";

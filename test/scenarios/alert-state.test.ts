@@ -1,4 +1,4 @@
-// What the bot believes about alerts, with a fake Alertmanager to ask and without any.
+// Tests the bot's view of alert state, with a fake Alertmanager and without one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scopeOf } from "../../src/core/config/cluster-settings.ts";

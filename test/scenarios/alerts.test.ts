@@ -1,4 +1,4 @@
-// Alertmanager from Slack: what is firing, and silences that are approved, made, listed and ended.
+// Tests Alertmanager from Slack: firing alerts, and approving, creating, listing and ending silences.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";

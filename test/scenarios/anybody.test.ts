@@ -1,4 +1,4 @@
-// A policy that asks for the approvals of anybody: every full member may give them, and the asker may not.
+// Tests a policy that accepts approvals from anybody: every full member may approve, except the requester.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ask, errorsOf, until } from "../support/story.ts";

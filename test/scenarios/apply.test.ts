@@ -1,4 +1,4 @@
-// apply through the whole bot: from the form to the objects, in stages, and told object by object when it stops half-way.
+// Tests `apply` through the whole bot: from form to objects, in stages, with a per-object report if it stops.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// In Slack's HTTP mode one port serves Slack, agents and callers; `policy apply` switches the approval service on.
+// Tests that one port serves Slack, agents and callers, and that `policy apply` enables the approval service.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";

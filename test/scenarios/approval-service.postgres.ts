@@ -1,4 +1,4 @@
-// The approval service on two replicas: one request for a key, one statement, and the same public key at both.
+// Tests the approval service on two replicas: one request per key, one statement, and the same public key.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callerRule } from "../../demo/caller.ts";

@@ -1,4 +1,4 @@
-// The approval service on a whole bot: its callers, its statements, its command line and its two worked examples.
+// Tests the approval service on a whole bot: callers, statements, the CLI and its two worked examples.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";

@@ -1,4 +1,4 @@
-// Commands as people bring them: copied with what stood around them, in a code block, corrected by editing the message.
+// Tests commands that are pasted with surrounding text, put in a code block, or corrected by editing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idOf, oneApproval, wordsOf } from "../support/talk.ts";

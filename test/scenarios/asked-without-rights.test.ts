@@ -1,4 +1,4 @@
-// Asking for access takes no right: with the printed rights alone it is asked for, extended and ended by whoever has none.
+// Tests that a person without any cluster rights can request, extend and end access, given the printed RBAC.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withCatalogue } from "../support/granting.ts";

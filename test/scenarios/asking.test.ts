@@ -1,4 +1,4 @@
-// Approvers are people too: who is asked, when, and how gently.
+// Tests which approvers are notified, when, and how intrusively.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";

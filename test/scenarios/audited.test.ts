@@ -1,4 +1,4 @@
-// What is not recorded is a list; everything else that a person types is.
+// Tests that every typed command is written to the audit log, except for a fixed list.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isJsonObject, listAt, textAt } from "../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Backups on a real API server, as a person who can only read, with the rights that are printed.
+// Tests backups on a real API server, as a read-only user with the printed RBAC.
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

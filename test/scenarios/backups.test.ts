@@ -1,4 +1,4 @@
-// Backing up now through the whole bot: as the person, under the policy, and followed to the end.
+// Tests `backup` through the whole bot: run as the requester, under the policy, and watched until it ends.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { backUpBoth } from "../support/backup-story.ts";

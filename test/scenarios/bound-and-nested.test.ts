@@ -1,4 +1,4 @@
-// An approval holds for what a verb would set going, and a freeze reaches through an app of apps.
+// Tests that an approval covers what a verb would trigger, and that a freeze reaches through an app of apps.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// A freeze holds break-glass back, unless the policy lets it through; a use that did not start in time is void.
+// Tests that a freeze blocks break-glass unless the policy allows it, and that a use expires if not started.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { breakGlass, withGlass } from "../support/glass.ts";

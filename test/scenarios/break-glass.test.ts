@@ -1,4 +1,4 @@
-// Break-glass runs what waits, tells everybody, is reviewed by two, and blocks the next use until it is.
+// Tests that break-glass runs a pending request, notifies everybody, and blocks the next use until two review it.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// A StatefulSet whose broken pod stands in the way of the change that mends it: the card names the pod and offers its deletion.
+// Tests that the card names a broken StatefulSet pod that blocks its own fix, and offers to delete it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";

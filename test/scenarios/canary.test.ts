@@ -1,4 +1,4 @@
-// Canaries on a whole bot: they move on only while the check passes, and otherwise go back.
+// Tests that a canary advances only while its check passes, and otherwise rolls back.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent, galleryRoute, seedStorefront } from "../../demo/cluster/seed/storefront.ts";

@@ -1,4 +1,4 @@
-// Somebody deletes a request's card: it is posted again, and the new message is the one to vote on.
+// Tests that a deleted approval card is posted again and that votes go to the new one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ask, errorsOf, idOf, until } from "../support/story.ts";

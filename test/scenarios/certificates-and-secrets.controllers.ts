@@ -1,4 +1,4 @@
-// Renewal, refresh and rotation with the real controllers of cert-manager and External Secrets.
+// Tests renewal, refresh and rotation with the real cert-manager and External Secrets controllers.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

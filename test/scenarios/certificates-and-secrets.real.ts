@@ -1,4 +1,4 @@
-// Renewal, refresh and rotation on a real API server with the real CRDs. The controllers are the demo's stand-ins.
+// Tests renewal, refresh and rotation on a real API server with the real CRDs and the demo's fake controllers.
 import { after, before, test } from "node:test";
 import { certManager, externalSecrets } from "../../demo/secrets/controllers.ts";
 import { filesOfModule } from "../cluster/operator-crds.ts";

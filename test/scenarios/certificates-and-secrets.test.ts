@@ -1,4 +1,4 @@
-// Renewals, rotations and leaked credentials through the whole bot, with the rights that are printed.
+// Tests renewals, rotations and leaked credentials through the whole bot, with the printed RBAC.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { copyOf, portalPod, portalRights, portalSeed, reconcile } from "../../demo/secrets/portal.ts";

@@ -1,4 +1,4 @@
-// Changes through the whole bot: planned, countersigned, carried out and read back; a dry run never writes.
+// Tests that changes are planned, approved, executed and verified, and that a dry run never writes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { selectorOf } from "../../demo/cluster/seed/workload.ts";

@@ -1,4 +1,4 @@
-// Routine checks in the whole bot: on demand, as a monthly report, and on a schedule.
+// Tests routine checks in the whole bot: on demand, as a monthly report, and on a schedule.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cronJob, deployment } from "../../demo/cluster/seed/workload.ts";

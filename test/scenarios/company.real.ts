@@ -1,4 +1,4 @@
-// The cookbook's whole company on a real API server, with exactly the rights that `countersign rbac` prints: access from asking to its end.
+// Tests the cookbook's company on a real API server with only the printed RBAC, from access request to expiry.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Whatever decides who counts, with which rights and where, rules as it was countersigned last, and from then on.
+// Tests that the last approved configuration decides who counts, with which rights and where.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";

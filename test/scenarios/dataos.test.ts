@@ -1,4 +1,4 @@
-// DataOS from Slack: resources and grants on one server and under one name, from a pasted line to a verified end.
+// Tests DataOS resources and grants on one server, from a command pasted in Slack to a verified result.
 import assert from "node:assert/strict";
 import { globSync, readFileSync, statSync } from "node:fs";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// Stopping by denial and veto, votes taken back, stages, and approvals that take more than a click.
+// Tests denials, vetoes, withdrawn votes, stages, and approvals that need more than a click.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -1,4 +1,4 @@
-// Who may not ask is shown nothing on the way to being told so: no names that are alike, no state, no plan.
+// Tests that a denied user learns nothing from the refusal: no similar names, no state and no plan.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sharedTown, withPolicy } from "../support/shared-town.ts";

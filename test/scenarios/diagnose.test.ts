@@ -1,4 +1,4 @@
-// Somebody asks in a channel what is wrong, presses the way out, others countersign it, and the same question then says that all is well.
+// Tests a diagnosis from Slack: the user clicks the fix, others approve it, and the next diagnosis is healthy.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startLinkedTown } from "../support/linked.ts";

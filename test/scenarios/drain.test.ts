@@ -1,4 +1,4 @@
-// A node is drained: each approved pod is evicted once, whatever the budgets, the connection and other people do meanwhile.
+// Tests that a drain evicts each approved pod once, despite budgets, connection faults and concurrent changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

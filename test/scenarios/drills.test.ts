@@ -1,4 +1,4 @@
-// Drills: who may start one, how it goes, and that its fault always ends.
+// Tests incident drills: who may start one, how it proceeds, and that its fault is always undone.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { drilled, plantThree, withDrills } from "../support/drills.ts";

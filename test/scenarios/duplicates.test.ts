@@ -1,4 +1,4 @@
-// Two requests for one change: the second points to the first or ends as already done, and never becomes its opposite.
+// Tests that a second request for the same change points to the first or ends as done, and never reverses it.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

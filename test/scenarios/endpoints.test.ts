@@ -1,4 +1,4 @@
-// A call of an endpoint from Slack: approved, sent once, and told as answered.
+// Tests that an endpoint call from Slack is approved, sent once, and reported with its response.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";

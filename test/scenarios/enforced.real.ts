@@ -1,4 +1,4 @@
-// With `countersign rbac --enforce`, the real API server refuses an admin's kubectl and lets approved changes pass.
+// Tests that `countersign rbac --enforce` makes a real API server block an admin but allow approved changes.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";

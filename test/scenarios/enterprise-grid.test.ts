@@ -1,4 +1,4 @@
-// A workspace of an Enterprise Grid organisation: people have their home elsewhere, and ask and countersign all the same.
+// Tests that Enterprise Grid users from another home workspace can request and approve.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUsers, TEAM } from "../../demo/slack/seed.ts";

@@ -1,5 +1,6 @@
-// Every verb that changes something, by every way in, against rules by verb, name, label, kind and namespace. The verbs come from the
-// registry and their commands from their examples. One rule stops each command, so the audit log keeps what the policy was asked.
+// Tests every changing verb, through every entry point, against rules by verb, name, label, kind and namespace.
+// The verbs come from the registry and their commands from their examples. One rule stops each command, so the audit
+// log keeps what the policy was asked.
 
 import assert from "node:assert/strict";
 import { delimiter, dirname, join } from "node:path";

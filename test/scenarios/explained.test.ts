@@ -1,4 +1,4 @@
-// Why, can-i and replay on requests as people make them: the reasons are those of the decision, and the names those who can act.
+// Tests that `why`, `can-i` and replay give the decision's real reasons and name the people who can act.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// A restore with changed paths: the accepted configuration rules, and log and doctor say in what the file differs and how to accept it.
+// Tests that after a restore the accepted configuration applies, and log and `doctor` explain how the file differs.
 import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

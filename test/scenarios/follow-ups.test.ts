@@ -1,4 +1,4 @@
-// Follow-ups from Slack, with the demo's tracker.
+// Tests incident follow-ups from Slack, with the demo's tracker.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parse } from "yaml";

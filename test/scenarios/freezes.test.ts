@@ -1,4 +1,4 @@
-// A freeze from chat holds at once and everywhere, stops the next write, ends by itself, and is taken back by two.
+// Tests that a freeze set in chat applies at once, stops the next write, expires, and takes two people to lift.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";

@@ -1,4 +1,4 @@
-// `freezes` says what would be decided now: of a freeze with a condition on the time, and of one place.
+// Tests that `freezes` matches the current decision, for a time condition and for one scope.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -1,4 +1,4 @@
-// The whole bot as a GitHub App: it holds deployments, starts workflows, and asks for CI results.
+// Tests the whole bot as a GitHub App: it gates deployments, starts workflows and reads CI results.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// A GitHub team for a time, from the configuration file to GitHub's own interface over TLS and back.
+// Tests temporary membership of a GitHub team, from the configuration file to a fake GitHub API over TLS.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Link, Person } from "../../src/core/person.ts";

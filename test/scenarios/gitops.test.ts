@@ -1,4 +1,4 @@
-// Owners, syncs and suspensions on a whole bot, with stand-ins for Argo CD and Flux.
+// Tests owners, syncs and suspensions on a whole bot, with fakes of Argo CD and Flux.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

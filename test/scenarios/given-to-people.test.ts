@@ -1,4 +1,4 @@
-// Whoever a rule denies something is not given it either, by whomever it is asked for, and whatever it is given by.
+// Tests that a person denied by a rule cannot receive that access through anybody's request or any mechanism.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { granted, startGranting } from "../support/granting.ts";

@@ -1,4 +1,4 @@
-// Grafana from Slack: dashboards with the place filled in, a link under a diagnosis, and an annotation of a change that ran.
+// Tests Grafana from Slack: scoped dashboard links, a link under a diagnosis, and an annotation for a change.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { at, type Json, listAt, textAt } from "../../src/core/json/json.ts";

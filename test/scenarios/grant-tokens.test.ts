@@ -1,4 +1,4 @@
-// A grant's token, made with the grant for exactly its time, sealed until it is fetched, once, and gone with it.
+// Tests that a grant's token lasts as long as the grant, stays encrypted until fetched, and is fetched once.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

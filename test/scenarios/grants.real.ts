@@ -1,4 +1,4 @@
-// Access for a time on a real API server, as people with the printed rights: it ends with the bot dead, and a token ends at once.
+// Tests on a real API server that temporary access expires while the bot is down, and that a token ends at once.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Access that ends by itself, through the whole bot: gained when read back, ended when read back.
+// Tests temporary access through the whole bot. Both granting and revoking are verified by reading back.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import {

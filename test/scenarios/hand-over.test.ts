@@ -1,4 +1,4 @@
-// In the whole bot: a token grant's kubeconfig goes from a button in Slack to one page of its holder, and nowhere else.
+// Tests that a token grant's kubeconfig goes from a Slack button to one page for its holder, and nowhere else.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A bot that is told to stop in the middle: what it had not begun, or still watched, is anybody's at once, and done once.
+// Tests that a bot stopped mid-request releases its remaining work at once, and that the work is done once.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";

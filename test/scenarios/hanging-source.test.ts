@@ -1,4 +1,4 @@
-// A source takes the connection and says nothing: whoever asked hears which one it is, and then the answer.
+// Tests that the requester is told which source is hanging, and then gets the answer.
 import assert from "node:assert/strict";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// Helm among the other owners of a workload: which way `rollback` takes, and what Argo CD would revert.
+// Tests Helm among a workload's other owners: which path `rollback` takes, and what Argo CD would revert.
 import assert from "node:assert/strict";
 import { delimiter, dirname } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// An upgrade by the bot gives the manifest and the values that the real `helm` gives for the same flags.
+// Tests that the bot's Helm upgrade gives the same manifest and values as the real `helm` with the same flags.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

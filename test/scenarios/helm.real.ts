@@ -1,4 +1,4 @@
-// The whole bot with the real `helm` program on a real API server, as a person who may only read.
+// Tests the whole bot with the real `helm` on a real API server, as a read-only user.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

@@ -1,4 +1,4 @@
-// For every verb, the API server's own audit log names the person, and the bot beside them; our record and it tell the same.
+// Tests that for every verb the API server's audit log names the person and the bot, and agrees with ours.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// As the person, not as the bot: what each may do in the cluster is what the bot does for them, and an approval adds one group.
+// Tests that the bot acts with the requester's own cluster rights, and that an approval adds one group.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// Alertmanager's webhook opens incidents, and storms of alerts open few.
+// Tests that Alertmanager's webhook opens incidents, and that an alert storm opens only a few.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";

@@ -1,4 +1,4 @@
-// Incidents when nobody answers, the cluster is down, the app is old, or people type something else.
+// Tests incidents when nobody responds, the cluster is down, the Slack app is outdated, or input is unexpected.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scopesWithoutIncidents } from "../../demo/slack/web-api/scopes.ts";

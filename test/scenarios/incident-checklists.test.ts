@@ -1,4 +1,4 @@
-// Every button of a checklist runs its query and ticks itself, whether built in or configured.
+// Tests that every button of a built-in or configured incident checklist runs its query and ticks its item.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

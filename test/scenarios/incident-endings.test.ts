@@ -1,4 +1,4 @@
-// What ends with an alert, and what ends with an incident that was made private.
+// Tests what ends when an alert ends, and when an incident that was made private ends.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { alertOn, declared, incidentTown, posted, until, whispered, withIncidents } from "../support/incidents.ts";

@@ -1,4 +1,4 @@
-// One approver in a P0, and grants and silences that end with their incident.
+// Tests that a P0 needs one approver, and that grants and silences end with their incident.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";

@@ -1,4 +1,4 @@
-// After an incident: the report is drafted, edited, and posted before the channel is archived.
+// Tests that an incident's report is drafted, edited and posted before its channel is archived.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { prometheus } from "../../src/integrations/prometheus/index.ts";

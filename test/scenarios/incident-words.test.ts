@@ -1,4 +1,4 @@
-// What people write in an incident stays text.
+// Tests that what people write in an incident stays plain text.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { declared, incidentTown, whispered } from "../support/incidents.ts";

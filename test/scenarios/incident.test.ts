@@ -1,4 +1,4 @@
-// The story of an incident, from the first sentence to the archived channel and back.
+// Tests a whole incident, from its declaration to the archived channel and its reopening.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { declared, incidentTown, posted, pressLabel, until, whispered } from "../support/incidents.ts";

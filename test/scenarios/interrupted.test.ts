@@ -1,4 +1,4 @@
-// What a kill leaves behind, put into the store as it would stand there, and what the next start makes of it.
+// Tests how the next start recovers from the states that a kill leaves in the store.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// A workspace of 2,500 channels, 30 user groups and a group of 150 people, held to Slack's rate limits: asked for, told, countersigned, done.
+// Tests a whole request under Slack's rate limits with 2,500 channels, 30 user groups and a group of 150 people.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { User, Usergroup } from "../../demo/slack/records.ts";

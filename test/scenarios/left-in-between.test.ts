@@ -1,4 +1,4 @@
-// Whoever voted is looked up right before the change, however lately the directory was asked about them.
+// Tests that each approver is looked up again right before the change, however fresh the cache is.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";

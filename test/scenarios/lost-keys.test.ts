@@ -1,4 +1,4 @@
-// A bot whose keys are gone: it does not start without them, says how to go on, and what can't be read any more can be cancelled.
+// Tests that a bot with lost keys refuses to start, explains recovery, and lets unreadable requests be cancelled.
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Agents over MCP on the whole bot, with the SDK's own client: they read and propose, and only people in Slack approve.
+// Tests agents over MCP with the SDK's client: they read and propose, and only people in Slack approve.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { Client, type ClientOptions, StreamableHTTPClientTransport } from "@modelcontextprotocol/client";

@@ -1,4 +1,4 @@
-// Memberships in other systems that end by themselves: one call under a record, looked up when unknown, read back.
+// Tests expiring memberships in other systems: one recorded call, a lookup if its outcome is unknown, a read-back.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Config } from "../../src/core/config/config.ts";

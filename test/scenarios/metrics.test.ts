@@ -1,4 +1,4 @@
-// Prometheus asked from Slack: from the configuration file to a short answer, on one server for each cluster.
+// Tests Prometheus queries from Slack, from the configuration file to the reply, with one server per cluster.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// Two API groups have a kind of one name, and each an object of one name: only the one that was meant is deleted.
+// Tests that only the intended object is deleted when two API groups share a kind name and an object name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sharedTown } from "../support/shared-town.ts";

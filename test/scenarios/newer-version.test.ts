@@ -1,4 +1,4 @@
-// A replica that stayed behind in an upgrade leaves to newer ones what it does not know.
+// Tests that an old replica leaves work that it does not understand to newer replicas during an upgrade.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";

@@ -1,4 +1,4 @@
-// Every verb, mistyped on a whole bot: whoever is refused is given a command to type next, or a menu.
+// Tests that the refusal of every mistyped verb offers a next command or a menu.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { runbookRule, runbookSections } from "../../demo/runbooks.ts";

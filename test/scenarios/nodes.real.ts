@@ -1,4 +1,4 @@
-// A node is drained, a CronJob run and both described on a real API server, whose evictions and budgets are its own.
+// Tests draining a node, running a CronJob and describing both on a real API server with real evictions.
 import assert from "node:assert/strict";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";

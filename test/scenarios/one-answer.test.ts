@@ -1,4 +1,4 @@
-// The bot, `can-i`, `freezes`, `policy why` and `policy test` are asked the same generated questions: there is one answer.
+// Tests that the bot, `can-i`, `freezes`, `policy why` and `policy test` agree on generated questions.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// The bot as those who run it see it: what it tells of itself while it works, and when a part of it is away.
+// Tests the bot's health and metrics endpoints while it works and while a component is unavailable.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Operators from Slack, on the broker in memory.
+// Tests operators from Slack, on the in-memory broker.
 import { test } from "node:test";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../src/integrations/nats/stand-in.ts";

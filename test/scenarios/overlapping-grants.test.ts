@@ -1,4 +1,4 @@
-// Several grants of the same at a time: each lasts as long as it was approved for, whatever becomes of the others.
+// Tests that each of several overlapping grants lasts as long as approved, whatever happens to the others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {

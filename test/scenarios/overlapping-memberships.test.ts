@@ -1,4 +1,4 @@
-// Several grants of one membership: there is only one to give and to take, and it stays until the last of them ends.
+// Tests that a membership with several grants is added once and stays until the last grant ends.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Config } from "../../src/core/config/config.ts";

@@ -1,4 +1,4 @@
-// A changed policy: the file only offers it, the policy before it decides who countersigns it, and requests under way satisfy both.
+// Tests that a policy change is approved under the previous policy, and that open requests must satisfy both.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The policy's words in the whole bot: limits, tickets, hours and conditions, as people meet them.
+// Tests policy limits, tickets, hours and conditions through the whole bot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../src/core/time/system-clock.ts";

@@ -1,4 +1,4 @@
-// A word that is said only inside a private incident stands nowhere outside it.
+// Tests that text written only inside a private incident appears nowhere outside it.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";

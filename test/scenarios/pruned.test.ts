@@ -1,4 +1,4 @@
-// Pruning in a whole bot: old words go by themselves, people are told what was there, and the record verifies as before.
+// Tests pruning in a whole bot: old content is erased, people are told about it, and the audit log still verifies.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";

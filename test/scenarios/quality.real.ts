@@ -1,4 +1,4 @@
-// Data quality on a real API server with its Job and CronJob controllers, as a person who can only read, with the rights that are printed.
+// Tests data quality on a real API server with Job controllers, as a read-only user with the printed RBAC.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

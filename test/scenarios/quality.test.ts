@@ -1,4 +1,4 @@
-// Data quality through the whole bot: results, history, quarantine, and the gate of runbooks and rules.
+// Tests data quality through the whole bot: results, history, quarantine, and gates in runbooks and rules.
 
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// A query cluster's StatefulSet on a real API server: resized as the person, with only the rights that `countersign rbac` prints.
+// Tests resizing a query cluster's StatefulSet on a real API server, as the requester with the printed RBAC.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

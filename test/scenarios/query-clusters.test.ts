@@ -1,4 +1,4 @@
-// Query clusters from Slack: a queue, the resize that drains it, its cost and its rules, a killed query, and a nightly schedule.
+// Tests query clusters from Slack: the queue, resizing with its cost and rules, killing a query, and a schedule.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { queryWorkers, seedQueryCluster } from "../../demo/cluster/seed/query-cluster.ts";

@@ -1,4 +1,4 @@
-// What a read looks at is what the policy is asked about, however it was typed; what nobody has read yet restricts.
+// Tests that the policy is asked about exactly what a read accesses, and that facts not yet read restrict.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sharedTown, withPolicy } from "../support/shared-town.ts";

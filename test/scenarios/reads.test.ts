@@ -1,4 +1,4 @@
-// Everything that can be asked without changing anything, through the whole bot.
+// Tests every read-only command through the whole bot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fastClock } from "../support/fast-clock.ts";

@@ -1,4 +1,4 @@
-// Whoever is on call asks what changed: by whom, once each, no more than they may see, and also after the bot restarted.
+// Tests that `changes` lists each change once with its author, within the user's rights, also after a restart.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";

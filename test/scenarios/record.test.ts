@@ -1,4 +1,4 @@
-// The record of a whole story: every event as its schema says, chained, and verified by files and key alone.
+// Tests that a whole scenario's audit log matches the event schemas and verifies from files and the key alone.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Commands that cannot be understood get a sentence that says what to type instead.
+// Tests that an invalid command is refused with what to type instead.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ana, breachesOf, startTown } from "../support/town.ts";

@@ -1,4 +1,4 @@
-// A group that is renamed, or taken away, while requests wait for it.
+// Tests renaming or removing a group while requests wait for its approval.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// What Slack signed once has its effect once: sent again within the five minutes that a signature counts, to another replica.
+// Tests that a signed Slack request replayed to another replica within its five minutes takes effect once.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type Server } from "node:http";

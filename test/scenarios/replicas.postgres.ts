@@ -1,4 +1,4 @@
-// Whole bots on PostgreSQL: one alone, two at once, one taking over from another. What one says, the other knows.
+// Tests whole bots on PostgreSQL: one alone, two at once with shared state, and one taking over from another.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";

@@ -1,4 +1,4 @@
-// A plan is bound to the very cluster that it was made on: another one under the same name gets nothing of it.
+// Tests that a plan never runs on a different cluster that has taken over the original's name.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

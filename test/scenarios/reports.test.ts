@@ -1,4 +1,4 @@
-// Reports: the bot types a command by itself, as an account that can only read; what comes of it is people's.
+// Tests scheduled reports: a read-only account runs a command, and any follow-up is left to people.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -1,4 +1,5 @@
-// What docs/operate/operations.md says of a restored backup and of a new signing key: answers go on, changes wait for a person, nothing runs twice.
+// Tests a restored backup and a new signing key as docs/operate/operations.md describes them.
+// Reads continue, changes wait for a person, and nothing runs twice.
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A workspace that refuses files, archives channels and deactivates people: nothing stalls in silence.
+// Tests that nothing stalls silently when a workspace refuses files, archives channels or deactivates people.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { alertOn, declared, incidentTown, lineOf, posted, until, withIncidents } from "../support/incidents.ts";

@@ -1,4 +1,4 @@
-// `rollback` on an Argo Rollout.
+// Tests `rollback` on an Argo Rollout.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { at } from "../../demo/cluster/json.ts";

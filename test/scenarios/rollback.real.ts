@@ -1,4 +1,4 @@
-// The main story by the installed package on a real Kubernetes control plane: our record and the cluster's own audit log tell the same.
+// Tests a rollback by the installed package on a real control plane, and that both audit logs agree.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The main story: a rollback asked for in Slack, countersigned by two people, carried out on the cluster, provable afterwards.
+// Tests the main scenario: a rollback is requested in Slack, approved by two people, executed and recorded.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ana, ben, finn, startTown, writesOf } from "../support/town.ts";

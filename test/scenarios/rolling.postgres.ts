@@ -1,4 +1,4 @@
-// Replicas as processes behind a balancer: rolled one after the other, and killed, while people go on typing and voting.
+// Tests rolling restarts and kills of replicas behind a load balancer while people keep typing and voting.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { freshDatabase, sql } from "../postgres/fresh.ts";

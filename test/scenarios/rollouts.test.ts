@@ -1,4 +1,4 @@
-// Rollouts under rules that were written for older verbs, and a promotion whose answer is lost.
+// Tests Argo Rollouts under rules written for older verbs, and a promotion whose response is lost.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { at } from "../../demo/cluster/json.ts";

@@ -1,5 +1,5 @@
-// Rules on the whole demo: reads are held by the rules on what they show, `can-i` answers as the command does, and the example's
-// emergency ways work on a workload that Argo CD owns.
+// Tests on the whole demo that rules cover what reads show, and that `can-i` agrees with the command.
+// It also tests the example's emergency paths on a workload that Argo CD owns.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// A CronJob's job by hand: made as kubectl makes it, once whatever happens to the answer, and followed to its end.
+// Tests running a CronJob by hand: the Job is created as kubectl would, exactly once, and watched until it ends.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asObjects, at } from "../../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// Bad days of a run: a Job that never ends, nobody who confirms, a metric that is away, a halt.
+// Tests runbook failures: a Job that never ends, a missing confirmation, an unavailable metric and a halt.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { standIn } from "../../src/integrations/endpoints/stand-in.ts";

@@ -1,4 +1,4 @@
-// A runbook's file only offers a change, as the configuration file does.
+// Tests that a changed runbook file takes effect only after approval, as the configuration file does.
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// The call that creates a step's Job is lost: it is sent again only where the Job can't have run already.
+// Tests that a lost call to create a step's Job is resent only if the Job cannot already have run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { writeDeadlineMs } from "../../src/dispatch/execute/executing.ts";

@@ -1,4 +1,4 @@
-// Runbooks where people sign in: the account lends nobody its eyes, and a sign-in may grow old during a run.
+// Tests that a runbook's account reveals nothing the requester cannot see, and a sign-in that ages during a run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";

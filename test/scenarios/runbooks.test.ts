@@ -1,4 +1,4 @@
-// Runbooks from Slack: approved once, each step planned at its turn, undone in reverse after a failure.
+// Tests runbooks from Slack: approved once, each step planned when it is due, and undone in reverse on failure.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";

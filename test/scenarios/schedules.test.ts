@@ -1,4 +1,4 @@
-// Schedules from Slack, on a clock that is moved by hand: approved once, recorded each time, and never through a halt or a freeze.
+// Tests that a schedule is approved once, recorded on each run, and never runs through a halt or a freeze.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";

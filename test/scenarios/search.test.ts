@@ -1,4 +1,4 @@
-// Logs searched from Slack: from the configuration file to the lines that say why checkout fails, and to nobody else's.
+// Tests log search from Slack: it finds why checkout fails and shows no logs that the user may not see.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";

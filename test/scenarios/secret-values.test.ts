@@ -1,4 +1,4 @@
-// A Secret's value, copied to wherever tools and people copy it, through the whole bot: nobody reads it, and nothing keeps it.
+// Tests that a Secret's value is never shown or stored by the bot, wherever else it was copied.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";

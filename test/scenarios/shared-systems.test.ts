@@ -1,4 +1,4 @@
-// Outside systems that serve two clusters, with a cluster label and without one.
+// Tests external systems that serve two clusters, with and without a cluster label.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { standIn as fakeAlertmanager } from "../../src/integrations/alertmanager/stand-in.ts";

@@ -1,4 +1,4 @@
-// The whole bot with the adapters of production: Sign in with Slack at the local Slack, then the demo's own provider.
+// Tests sign-in with the production adapters: first at the local Slack, then at the demo's identity provider.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

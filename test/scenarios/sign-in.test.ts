@@ -1,4 +1,4 @@
-// Signing in, in the whole bot: login, linked, whoami, groups that count, logout; and a new Slack account of the same person.
+// Tests login, linking, whoami, groups and logout in the whole bot, and a second Slack account of one person.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Slack away, slow or refusing while the bot starts and afterwards: it waits and says for what, and a lost token is named at once.
+// Tests that the bot waits and says why when Slack is down, slow or refusing, and reports a revoked token at once.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";

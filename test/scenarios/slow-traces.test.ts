@@ -1,4 +1,4 @@
-// Jaeger asked from Slack: the traces that failed, then the slowest, each with its cause and a link.
+// Tests Jaeger from Slack: failed traces first, then the slowest, each with its cause and a link.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";

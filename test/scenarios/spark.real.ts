@@ -1,4 +1,4 @@
-// The verbs on Spark on a real API server with the operator's real CRDs, as a person who can only read, with the rights that are printed.
+// Tests the Spark verbs on a real API server with the real CRDs, as a read-only user with the printed RBAC.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Spark through Slack on the sample cluster: the whole story, rules on older verbs, and an operator that is gone.
+// Tests Spark from Slack on the sample cluster: the full scenario, rules on older verbs, and a missing operator.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asObject, at } from "../../demo/cluster/json.ts";

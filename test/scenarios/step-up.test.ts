@@ -1,4 +1,4 @@
-// In the whole bot: the top tier is not approved from Slack alone; the honest way through Slack's and the company's sign-in is.
+// Tests that a top-tier request cannot be approved from Slack alone, only after both sign-ins.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

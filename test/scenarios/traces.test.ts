@@ -1,4 +1,4 @@
-// A rollback's trace, from what was typed to what was read back: joined by the request, across two runs of the bot, without a word of people's.
+// Tests that a rollback's trace is joined by its request id across a restart, and holds no user text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { requestTrace } from "../../src/app/tracing/request-trace.ts";

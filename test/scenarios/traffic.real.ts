@@ -1,4 +1,4 @@
-// Switches and canaries on a real API server with the real CRDs, as a person who can only read. No proxy runs.
+// Tests switches and canaries on a real API server with the real CRDs, as a read-only user. No proxy runs.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// A command typed again, since Slack said that the first one failed: one card, and the second answer points to it.
+// Tests that a command retyped after a Slack error gives one card, and that the second reply points to it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ask, idOf, until } from "../support/story.ts";

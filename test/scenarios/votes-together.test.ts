@@ -1,4 +1,4 @@
-// Votes that arrive at the same moment all count.
+// Tests that simultaneous votes all count.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ask, until } from "../support/story.ts";

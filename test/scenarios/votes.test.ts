@@ -1,4 +1,4 @@
-// Whose click counts, how often, and what a stolen token is worth.
+// Tests whose vote counts, how often, and what a stolen token allows.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message, Obj } from "../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// An upgrade window through the whole bot: announced, frozen around, counted down and reported.
+// Tests an upgrade window through the whole bot: its announcement, freeze, countdown and report.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

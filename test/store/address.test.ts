@@ -1,4 +1,4 @@
-// What DATABASE_URL may say, and the sentences for what it may not: none of them holds the password.
+// Tests parsing of DATABASE_URL, and that its error messages never contain the password.
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

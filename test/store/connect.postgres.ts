@@ -1,4 +1,4 @@
-// Coming in: TLS as the address says, and a clear sentence for each database that cannot be used. None holds the password.
+// Tests connecting to PostgreSQL: TLS as the URL says, and a clear error without the password for each failure.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";

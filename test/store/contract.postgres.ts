@@ -1,4 +1,4 @@
-// The store's contract on PostgreSQL.
+// Runs the store contract on PostgreSQL.
 import { storeContract } from "../contracts/store.ts";
 import { freshDatabase, storeAt } from "../postgres/fresh.ts";
 

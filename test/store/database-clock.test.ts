@@ -1,4 +1,4 @@
-// The database's clock as it is carried on here: whatever happens to this machine's time of day, it is not moved.
+// Tests that the local estimate of the database's clock is unaffected by changes to this machine's time.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type LocalClock, measure, startClock } from "../../src/store/postgres/clock.ts";

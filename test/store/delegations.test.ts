@@ -1,4 +1,4 @@
-// Delegations are kept for a moment: how old that may get, and what is not kept.
+// Tests the cache of delegations: its maximum age, and what is not cached.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";

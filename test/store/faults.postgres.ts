@@ -1,4 +1,4 @@
-// F5 and F6, the database's part: cut, restarted, hanging, busy. No effect without its record, nothing twice, well again by itself.
+// F5 and F6 on PostgreSQL: cuts, restarts, hangs and locks cause no unrecorded or repeated effect, and it recovers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chainStart, hashedAgain } from "../../src/audit/chain.ts";

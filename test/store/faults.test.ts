@@ -1,4 +1,4 @@
-// F5, the store's part: a disk that is full, hangs or is gone acknowledges nothing and stops nobody.
+// F5 for the store: a full, hanging or missing disk acknowledges nothing and blocks nobody.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// Incidents as they are stored, for tests that need no bot.
+// Builds stored incidents for tests that need no bot.
 import { incidents } from "../../src/config/sections/incidents.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import { asHumanId } from "../../src/core/ids.ts";

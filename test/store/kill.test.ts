@@ -1,4 +1,4 @@
-// F1, the store's part: kill -9 at random moments loses nothing that was acknowledged.
+// F1 for the store: kill -9 at random moments loses nothing that was acknowledged.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// The key that a store was written with: remembered, never made anew in silence, and one sealed row that does not open breaks no other.
+// Tests that a store's key is never silently replaced, and that one undecryptable row breaks no other.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Tables are brought to a new version whole or not at all: with room for it, and whenever the process is killed.
+// Tests that a schema migration is atomic, needs enough disk space, and survives a kill at any time.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

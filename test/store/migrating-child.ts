@@ -1,4 +1,4 @@
-// A process that brings a store to tables of tomorrow, slowly, and says when it begins: to be killed in the middle.
+// Child process that announces and slowly runs a future migration, so that a test can kill it midway.
 import { Link } from "../../src/store/link.ts";
 import { migrate } from "../../src/store/migrate.ts";
 import { migrations } from "../../src/store/migrations/index.ts";

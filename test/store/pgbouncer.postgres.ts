@@ -1,4 +1,4 @@
-// PgBouncer between the bot and its database, with the settings that Debian's comes with: sessions work, transactions are refused by name.
+// Tests the store behind PgBouncer with Debian's defaults: session mode works, and transaction mode is refused.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import pg from "pg";

@@ -1,4 +1,4 @@
-// Several processes on one database. Whatever they race for, exactly one wins; the log never forks.
+// Tests that exactly one of several processes on one database wins each race, and the audit log never forks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chainStart, hashedAgain } from "../../src/audit/chain.ts";

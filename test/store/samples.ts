@@ -1,4 +1,4 @@
-// Requests, events, messages and stores for the tests of the store.
+// Builds requests, events, messages and stores for the store tests.
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Random schedules of transactions, throws and hangs: what was acknowledged is there, whole and in order.
+// Tests random sequences of transactions, throws and hangs: acknowledged writes are complete and in order.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

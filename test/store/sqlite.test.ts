@@ -1,4 +1,4 @@
-// The store's contract on SQLite, and what holds only where one process has the store to itself.
+// Runs the store contract on SQLite, plus tests that hold only for a single process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { storeContract } from "../contracts/store.ts";

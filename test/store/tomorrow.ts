@@ -1,4 +1,4 @@
-// A migration as a later version may bring: each record is written anew, in new columns.
+// A sample future migration that rewrites every audit record into new columns.
 import type { Migration } from "../../src/store/migrate.ts";
 
 export const tomorrow: Migration = {

@@ -1,4 +1,4 @@
-// A process that appends to a store until it is killed, and says on standard output what was acknowledged.
+// Child process that appends to a store until it is killed, and prints each acknowledged write.
 import { sealRecord } from "../../src/audit/chain.ts";
 import { openStore } from "../../src/store/open.ts";
 import { random, requestId, sampleEvent, silent } from "./samples.ts";

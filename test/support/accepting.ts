@@ -1,4 +1,4 @@
-// A person accepts that the audit log goes on as it stands, as docs/operate/operations.md says.
+// Accepts the audit log in its current state, as docs/operate/operations.md tells an operator to.
 import assert from "node:assert/strict";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// People and programs that sign in for an agent: at the command line, and as the MCP SDK's own OAuth client.
+// Signs in for an agent in tests, through the command line or the MCP SDK's OAuth client.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// The whole bot with agents, for one test file: the demo's provider, its six people linked, and tokens without a browser.
+// Starts a test environment with agents: the demo's provider, six linked users, and tokens without a browser.
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

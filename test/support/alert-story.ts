@@ -1,4 +1,4 @@
-// The bot's alerts stay true to an Alertmanager's: the same story for the fake and for the real program.
+// A shared scenario that checks the bot's alert state against a fake or a real Alertmanager.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { stringify } from "yaml";

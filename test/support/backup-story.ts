@@ -1,4 +1,4 @@
-// Two backups of `sourcesIn`, of which one fails, on whichever API server.
+// A shared scenario for any API server: two backups of `sourcesIn`, one of which fails.
 import assert from "node:assert/strict";
 import { until } from "../cluster/until.ts";
 import { cnpg, velero } from "./backup-tools.ts";

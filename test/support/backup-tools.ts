@@ -1,4 +1,4 @@
-// Velero's and CloudNativePG's kinds without their operators: a test sets each status itself.
+// Defines Velero's and CloudNativePG's kinds without their operators. Tests set each status themselves.
 import type { JsonObject } from "../../demo/cluster/json.ts";
 
 export const velero = "velero.io";

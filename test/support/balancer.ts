@@ -1,4 +1,4 @@
-// A balancer as small as can be: each request to the next backend that said it is ready, and to no other.
+// A minimal load balancer that sends each request to the next ready backend.
 import { request as ask, createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 

@@ -1,4 +1,4 @@
-// The bot as a process of its own that kills itself at a named point: for tests of what a kill -9 leaves behind.
+// Runs the bot as a child process that kills itself at a named point, for crash tests.
 import { subscribe } from "node:diagnostics_channel";
 import { appendFileSync, writeFileSync } from "node:fs";
 import { createHistogram } from "node:perf_hooks";

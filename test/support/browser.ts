@@ -1,4 +1,4 @@
-// A browser without scripts: keeps cookies, follows redirects and links, sends forms; TLS is ended before the bot.
+// A scriptless test browser that keeps cookies, follows links and submits forms. TLS ends before the bot.
 import type { ScriptedProvider } from "./scripted-provider.ts";
 
 export interface Shown {

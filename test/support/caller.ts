@@ -1,4 +1,4 @@
-// A caller of the approval service in a test.
+// A test client of the approval service.
 import { once } from "node:events";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,4 @@
-// A bot with a Prometheus whose answers a test chooses, and the reading of a canary's message.
+// Canary test helpers: a Prometheus with scripted answers, and waiting for a canary's message.
 import { standIn } from "../../src/integrations/prometheus/stand-in.ts";
 import { posted } from "./incidents.ts";
 import { serveStandIn } from "./stood-in.ts";

@@ -1,4 +1,4 @@
-// What makes oidc-provider an authorization server for agents: resources, a native client, devices, introspection, revocation.
+// Configures oidc-provider for agents: resources, a native client, device flow, introspection and revocation.
 
 export interface CertifiedApi {
   readonly resource: string;

@@ -1,4 +1,4 @@
-// npm oidc-provider, a certified OpenID Provider, over TLS with an authority of our own; it signs people in without pages.
+// Starts npm oidc-provider, a certified OpenID Provider, over TLS with a test CA. It signs in without pages.
 import { generateKeyPairSync } from "node:crypto";
 import { createServer as createPlainServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer } from "node:https";

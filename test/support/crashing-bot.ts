@@ -1,4 +1,4 @@
-// Holds the bot's process for crash tests: starts it, arms it, kills it, and starts it again behind its leases.
+// Controls a bot process in crash tests: starts, arms, kills, and restarts it after its leases expire.
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// A policy that allows drills, and workloads to practise on.
+// Drill test helpers: a policy that allows drills, and workloads to run them on.
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { posted } from "./incidents.ts";
 import { released } from "./story.ts";

@@ -1,4 +1,4 @@
-// Preloaded into a bot's process and its threads: SQLite's writes fail as a disk makes them fail, while a file says how.
+// Preloaded into a bot and its threads to make SQLite writes fail like a bad disk, as a control file says.
 import { existsSync, readFileSync } from "node:fs";
 import { DatabaseSync, StatementSync } from "node:sqlite";
 import { isMainThread } from "node:worker_threads";

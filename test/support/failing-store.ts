@@ -1,4 +1,4 @@
-// A disk that fails under the bot in this process: full, or standing still, for the transactions that a test names.
+// Simulates a full or hanging disk for chosen transactions of the bot in this process.
 import { Worker } from "node:worker_threads";
 import type { NumberedErrand, WorkerReply } from "../../src/store/messages.ts";
 

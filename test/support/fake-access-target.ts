@@ -1,4 +1,4 @@
-// A system of memberships by script: it holds state, and gives the outcomes that no real one gives on demand.
+// A scripted, stateful access target that gives outcomes which a real one cannot give on demand.
 import type { AccessTarget, Member, Membership, MembershipOutcome } from "../../src/core/ports/access-targets.ts";
 import { type Refusal, refuse } from "../../src/core/refusal.ts";
 

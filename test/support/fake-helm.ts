@@ -1,4 +1,4 @@
-// A `helm` program that knows only `rollback`. It sends the writes that Helm sends, in Helm's order, to the server of its kubeconfig.
+// A fake `helm` that supports only `rollback`. It sends Helm's writes, in Helm's order, to its kubeconfig's server.
 import { readFileSync } from "node:fs";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseAllDocuments } from "yaml";

@@ -1,4 +1,4 @@
-// An outside system by script: notices, found by the key in them, and runs, which take a while and may begin late.
+// A scripted external system with notices, found by their key, and runs, which take time and may start late.
 
 import { textAt } from "../../src/core/json/json.ts";
 import type { Effect, EffectKey, EffectSystem, Look, Sent } from "../../src/core/ports/effects.ts";

@@ -1,4 +1,4 @@
-// A clock that runs many times faster than the machine's, for scenarios that are about something else than Slack's pace.
+// A clock that runs many times faster than real time, for scenarios that are not about Slack's rate limits.
 
 import type { Clock } from "../../src/core/ports/clock.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";

@@ -1,4 +1,4 @@
-// A process of its own, for the proxy's test: a connection is cut off while its FIN is being sent; then nothing must keep it alive.
+// Child process for the fault proxy's test: a connection is cut while its FIN is sent, and the process must exit.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { cutOff } from "../../demo/slack/cut-off.ts";

@@ -1,4 +1,4 @@
-// The fault proxy does to a connection what a bad network does, and nothing when it is told to do nothing.
+// Tests that the fault proxy simulates each network fault, and is transparent otherwise.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

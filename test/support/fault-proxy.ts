@@ -1,4 +1,4 @@
-// A TCP proxy that breaks connections on order: delay, reset, black hole, cut after N bytes, half-close, in either direction.
+// A TCP proxy that injects faults in either direction: delay, reset, black hole, cut after N bytes, half-close.
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { cutOff } from "../../demo/slack/cut-off.ts";
 

@@ -1,4 +1,4 @@
-// Requests to Slack's endpoint that Slack did not send: what is done to an honest one, and still must have no effect.
+// Turns a genuine Slack request into forged ones, which must have no effect.
 import { randomBytes } from "node:crypto";
 import { signedHeaders } from "./slack-bench.ts";
 

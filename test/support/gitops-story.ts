@@ -1,4 +1,4 @@
-// The sample apps from a refused change to a rollback and back again, on whichever API server.
+// A shared GitOps scenario for any API server, from a refused change to a rollback and back.
 import assert from "node:assert/strict";
 import { until } from "../cluster/until.ts";
 import { approve, ask, cardSays, carriedOut, tell, wordsOf } from "./talk.ts";

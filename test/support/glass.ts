@@ -1,4 +1,4 @@
-// Break-glass in a scenario: its section in the configuration, and a person who types what its form asks for.
+// Break-glass test helpers: its configuration section, and filling in its form.
 import type { Town } from "./town.ts";
 
 /** Engineers may; Ben and Chloe look at it afterwards. */

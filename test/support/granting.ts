@@ -1,4 +1,4 @@
-// A town whose catalogue has roles, and what the scenarios of access for a time ask of its cluster.
+// Starts a test environment with grantable roles, and checks temporary access in its cluster.
 import type { TestContext } from "node:test";
 import type { SampleCluster } from "../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../demo/cluster/json.ts";

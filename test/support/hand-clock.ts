@@ -1,4 +1,4 @@
-// A clock that moves only when a test says so, and remembers what was waited for.
+// A clock that moves only when a test advances it, and records the waits.
 
 import type { Clock } from "../../src/core/ports/clock.ts";
 import { pause } from "./pause.ts";

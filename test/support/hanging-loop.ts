@@ -1,4 +1,4 @@
-// A process whose main loop stands still when it is told to, with the operations listener of the bot beside it.
+// Child process with the bot's operations listener, whose main loop hangs on command.
 import { listenForOperations } from "../../src/app/operations/listen.ts";
 import { silent } from "../store/samples.ts";
 

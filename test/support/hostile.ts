@@ -1,4 +1,4 @@
-// What people without good will send: manifests that explode, and strings that mean something to whoever shows them.
+// Hostile test inputs: manifests that exhaust a parser, and strings that a renderer might interpret.
 const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n";
 
 const lols = ["a: &a [lol,lol,lol,lol,lol,lol,lol,lol,lol]"];

@@ -1,4 +1,4 @@
-// A town for incidents: on-call schedules, the webhook with its account, and ways to read and press what the bot posts.
+// Starts a test environment for incidents, with on-call schedules, the alert webhook and message helpers.
 import { stringify } from "yaml";
 import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "./jump-clock.ts";

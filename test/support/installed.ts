@@ -1,4 +1,4 @@
-// The package as its users have it: built and packed from this working tree, and installed by npm in an empty folder.
+// Builds and packs this working tree, and installs the package with npm in an empty folder.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

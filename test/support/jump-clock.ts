@@ -1,4 +1,4 @@
-// The machine's clock moved forward by hand: everything runs in real time, and a jump wakes whatever falls due.
+// A real-time clock that a test can move forward. A jump wakes every wait that falls due.
 import type { Clock } from "../../src/core/ports/clock.ts";
 
 export class JumpClock implements Clock {

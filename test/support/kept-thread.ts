@@ -1,4 +1,4 @@
-// A thread of kept-threads.ts: does for one store or listener after another what their own thread does.
+// The worker of the test thread pool, which runs one store or listener after another.
 import { once } from "node:events";
 import { type MessagePort, parentPort } from "node:worker_threads";
 import type { ListenerOrders } from "../../src/app/operations/messages.ts";

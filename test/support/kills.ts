@@ -1,4 +1,4 @@
-// The points at which tests kill the bot, and how the kill is brought about.
+// Lists the points at which tests kill the bot, and arms a kill.
 import type { CrashPoint } from "./bot-child.ts";
 import type { CrashingBot } from "./crashing-bot.ts";
 import { faultOnce, isWriteTo } from "./story.ts";

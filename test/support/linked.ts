@@ -1,4 +1,4 @@
-// People who have signed in, on a sample cluster whose only rights are those that `countersign rbac` prints.
+// Starts a test environment with signed-in users and only the rights that `countersign rbac` prints.
 import type { TestContext } from "node:test";
 import { parseAllDocuments } from "yaml";
 import type { SampleCluster } from "../../demo/cluster/cluster.ts";

@@ -1,4 +1,4 @@
-// MCP by hand, for what a well-behaved client would not send, and the parts of an answer.
+// Sends raw MCP requests, including ones a correct client would not send, and takes responses apart.
 import assert from "node:assert/strict";
 import { at, type Json, type JsonObject, textAt } from "../../src/core/json/json.ts";
 

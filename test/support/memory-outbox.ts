@@ -1,4 +1,4 @@
-// The outbox part of a store in memory, with the rules of its port, for tests of what sends it.
+// An in-memory outbox that follows the port's rules, for tests of the sender.
 
 import type { OutboxReads } from "../../src/core/ports/store.ts";
 import type { OutboxListener, OutboxMessage, OutboxRow, SentMessage } from "../../src/core/records/outbox.ts";

@@ -1,4 +1,4 @@
-// A bot where nobody can sign in: groups are what the person has.
+// An identity service with sign-in turned off, which leaves a person's groups unchanged.
 import type { Identity } from "../../src/core/ports/identity.ts";
 import { refuse } from "../../src/core/refusal.ts";
 

@@ -1,4 +1,4 @@
-// The little of oidc-provider 9 that the tests use; the package ships no types.
+// Types for the parts of oidc-provider 9 that the tests use. The package ships none.
 declare module "oidc-provider" {
   import type { IncomingMessage, ServerResponse } from "node:http";
 

@@ -1,4 +1,4 @@
-// How long something takes of this thread's own work.
+// Measures the CPU time that a function takes on this thread.
 
 /** Milliseconds, the best of five: other work on the machine and the first run do not count. */
 export function ownWorkMs(what: () => unknown): number {

@@ -1,4 +1,5 @@
-// Between two looks of a test that waits. A loop without it takes a whole core for as long as it waits, from what it waits for too.
+// Short sleeps between the polls of a waiting test.
+// Without them a loop takes a whole core away from the work that it waits for.
 import { setTimeout } from "node:timers/promises";
 
 /** Between looks that cost next to nothing. */

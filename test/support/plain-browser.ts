@@ -1,4 +1,4 @@
-// A browser without a window: follows redirects, keeps cookies as browsers do, presses the buttons of plain forms.
+// A minimal HTTP browser that follows redirects, keeps cookies and submits plain forms.
 import { Agent, request } from "undici";
 
 export interface PlainPage {

@@ -1,4 +1,4 @@
-// A marked password in each place where people keep one.
+// Builds objects with a marked password in each place where people keep one.
 import type { JsonObject } from "../../src/core/json/json.ts";
 
 /** It has no shape of its own: only its place shows that it is a secret. */

@@ -1,4 +1,4 @@
-// A town with runbooks and an account for them, and the reading of a run's message.
+// Runbook test helpers: configuration, the runbook account's rights, and waiting for a run's message.
 
 import { stringify } from "yaml";
 import { numberAt } from "../../src/core/json/json.ts";

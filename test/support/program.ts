@@ -1,4 +1,4 @@
-// `countersign start` of a built program as a child process, on a test's local Slack in Socket Mode.
+// Runs `countersign start` of a built program as a child process, on a test's local Slack in Socket Mode.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";

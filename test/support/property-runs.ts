@@ -1,3 +1,3 @@
-// How often a law is tried by chance: often enough to see it broken in `npm test`, and five times as often with PROPERTY_RUNS=full.
+// The number of runs of a property test: a fifth in `npm test`, and all of them with PROPERTY_RUNS=full.
 import "./property-seed.ts";
 export const runs = (full: number): number => (process.env.PROPERTY_RUNS === "full" ? full : Math.ceil(full / 5));

@@ -1,4 +1,4 @@
-// Laws are tried on the same inputs in each run, so that a failure comes from the change. PROPERTY_SEED tries others.
+// Fixes the seed of property tests, so that a failure comes from a code change. PROPERTY_SEED overrides it.
 import fc from "fast-check";
 
 fc.configureGlobal({ seed: Number(process.env.PROPERTY_SEED ?? 1) });

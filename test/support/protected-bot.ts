@@ -1,4 +1,4 @@
-// The bot's real door for tokens before a small server of the real MCP SDK: for tests of signing in, which need no whole bot.
+// Puts the bot's real token check in front of a small MCP SDK server, for sign-in tests without a whole bot.
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

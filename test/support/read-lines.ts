@@ -1,4 +1,4 @@
-// The first lines of a body that may never end, each a JSON value.
+// Reads the first JSON lines of a response body that may never end.
 import type { Json } from "../../src/core/json/json.ts";
 
 /** Fewer where the body ends before; then it is left. */

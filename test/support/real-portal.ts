@@ -1,4 +1,4 @@
-// The story of the namespace portal on a real API server, with real controllers or with stand-ins.
+// The certificate and Secret scenario of the namespace `portal` on a real API server, with real or fake controllers.
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

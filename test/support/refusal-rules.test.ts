@@ -1,4 +1,4 @@
-// The words of refusals are judged: what a person can't use is found.
+// Tests that the refusal wording rules catch messages that a person cannot act on.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 

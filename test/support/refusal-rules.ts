@@ -1,4 +1,4 @@
-// What every refusal owes the person who reads it: plain words, and commands that can be pasted and are not refused for their form.
+// Checks the wording of a refusal: plain language, and commands that can be pasted and that parse.
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { commandsIn } from "../../src/core/verbs/command-text.ts";

@@ -1,4 +1,4 @@
-// Loaded before the tests (`--import`): at the end of the process the words of every refusal that they reached are held to the rules.
+// Preloaded with `--import`: at exit, checks the wording of every refusal that the tests produced.
 import { subscribe } from "node:diagnostics_channel";
 import { createRequire } from "node:module";
 import type { Refusal } from "../../src/core/refusal.ts";

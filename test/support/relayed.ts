@@ -1,4 +1,4 @@
-// `countersign mcp` in this process: lines in, lines out.
+// Runs the `countersign mcp` relay in this process, on line-based input and output.
 import { createInterface } from "node:readline";
 import { PassThrough } from "node:stream";
 import type { TestContext } from "node:test";

@@ -1,4 +1,4 @@
-// Where a run of the tests keeps its files: in memory where the system offers that, since each commit of each store waits for a disk.
+// Creates the scratch directory of a test run, in memory if possible, since every store commit waits for a disk.
 import { accessSync, constants, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

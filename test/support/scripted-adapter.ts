@@ -1,4 +1,4 @@
-// The Kubernetes adapter on a scripted server and a clock moved by hand, and the one Deployment that tests talk about.
+// Opens the Kubernetes adapter on a scripted server and a manual clock, with one sample Deployment.
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
 import type { ImpersonationConfig } from "../../src/core/config/config.ts";

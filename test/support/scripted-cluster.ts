@@ -1,4 +1,4 @@
-// A tiny HTTP server that plays an API server by script: for faults that no real one shows on demand.
+// A small scripted Kubernetes API server, for faults that a real one cannot produce on demand.
 
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";

@@ -1,4 +1,4 @@
-// An OpenID Provider as the port promises it, that signs in whom a test names; codes, states and nonces are checked and used once.
+// A fake identity provider that signs in whom a test names. It checks codes, states and nonces, each used once.
 import { randomBytes } from "node:crypto";
 import type {
   Authentication,

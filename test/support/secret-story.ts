@@ -1,4 +1,4 @@
-// A renewal and a rotation in the namespace portal, on whichever API server. The story turns the controllers by hand.
+// A shared renewal and rotation scenario in the namespace `portal`, for any API server. It steps the controllers.
 import assert from "node:assert/strict";
 import type { Outside } from "../../demo/secrets/controllers.ts";
 import { until } from "../cluster/until.ts";

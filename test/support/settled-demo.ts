@@ -1,4 +1,4 @@
-// The sample cluster of the demo with its pods up, made once for many: each to bring up its own takes most of a town's start.
+// Caches the demo's cluster with its pods ready, since starting them takes most of a test environment's start-up.
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import type { Kept } from "../../demo/cluster/persistence.ts";
 import { DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";

@@ -1,4 +1,5 @@
-// One Prometheus and one Alertmanager for two clusters. Only staging's checkout fails; production is called prod-eu-1 there.
+// Sets up one Prometheus and one Alertmanager for two clusters.
+// Only staging's checkout fails. Both systems call production prod-eu-1.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { stringify } from "yaml";

@@ -1,4 +1,4 @@
-// A town that all tests of a file share: there before the first of them, gone after the last.
+// Starts a test environment that all tests of a file share, and stops it after the last one.
 import { after } from "node:test";
 import { startTown, type Town, type TownOptions } from "./town.ts";
 

@@ -1,4 +1,4 @@
-// The Slack adapter on a local Slack with a surface that records what it is asked, for tests of the adapter.
+// Connects the Slack adapter to a local Slack and a recording surface, for tests of the adapter.
 import { createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LocalSlack, LocalSlackOptions } from "../../demo/slack/local-slack.ts";

@@ -1,4 +1,4 @@
-// What tired people make of a verb's examples: a word left out, a misspelled name, a wrong flag, a wrong number or duration.
+// Generates typos from a verb's examples: a missing word, a misspelled name, a wrong flag, number or duration.
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";

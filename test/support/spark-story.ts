@@ -1,4 +1,4 @@
-// A Spark job from out of memory to completed, and each other verb once, on whichever API server.
+// A shared Spark scenario for any API server: a job goes from out of memory to completed, and each verb runs once.
 import assert from "node:assert/strict";
 import type { Message } from "../../demo/slack/records.ts";
 import { sparkApplication } from "../../demo/spark/seed.ts";

@@ -1,5 +1,4 @@
-// A stand-in for a bucket of S3 with object lock, over TLS: keeps objects, and takes none without a checksum, or whose signature it
-// cannot compute itself.
+// A fake S3 bucket with object lock, over TLS. It refuses objects without a checksum or a valid signature.
 import { createHash, createHmac } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";

@@ -1,4 +1,4 @@
-// A bot that stands still between its intent and its write, while the world goes on.
+// Pauses a bot's process between recording its intent and writing, while the test changes things around it.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";

@@ -1,4 +1,4 @@
-// An outside system by its stand-in: over TLS, and behind a credential.
+// Serves the fake of an external system over TLS, behind a credential.
 import type { SystemDefinition } from "../../src/integrations/system/define.ts";
 import { apiOf } from "../../src/integrations/system/open.ts";
 import type { StandIn } from "../../src/integrations/system/stand-in.ts";

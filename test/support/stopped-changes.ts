@@ -1,4 +1,4 @@
-// A cause for which changes are refused, looked for in every place in which somebody could learn of it.
+// Checks that the cause of blocked changes is reported the same way everywhere, and that it clears.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

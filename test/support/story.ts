@@ -1,4 +1,4 @@
-// Steps that the scenarios share: asking, reading a card, and what the sample cluster saw of a request.
+// Shared scenario steps: submit a request, read its card, and inspect the calls that the sample cluster received.
 
 import { join } from "node:path";
 import { text } from "node:stream/consumers";

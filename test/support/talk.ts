@@ -1,4 +1,4 @@
-// Talking to the bot in a scenario: a command, its answer, and the countersigning of what it asks for.
+// Scenario helpers that type a command, read the bot's reply, and approve the resulting request.
 
 import type { Message } from "../../demo/slack/records.ts";
 import { longPause } from "./pause.ts";

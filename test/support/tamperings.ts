@@ -1,4 +1,4 @@
-// The ways to tamper with a log, by what an attacker with the database could do, and what verification must name (F4).
+// The ways in which somebody with database access could alter an audit log, and what verification must report (F4).
 import { chainStart, recordOf } from "../../src/audit/chain.ts";
 import { canonicalJson, digestOf } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";

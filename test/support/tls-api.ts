@@ -1,4 +1,4 @@
-// An HTTPS JSON API on loopback with a certificate of its own authority: what the stand-ins of outside systems are made of.
+// An HTTPS JSON server on loopback with its own CA, the base of the fake external systems.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";

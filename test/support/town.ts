@@ -1,4 +1,4 @@
-// The whole bot in a test: a local Slack, a sample cluster and the real composition between them.
+// Starts the whole bot for a test, with a local Slack and a sample cluster.
 
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Each tracker, opened on its stand-in.
+// Opens an issue tracker client on its fake server.
 
 import type { TrackerSettings } from "../../src/core/config/tracker.ts";
 import { githubIssues } from "../../src/integrations/github-issues/index.ts";

@@ -1,4 +1,4 @@
-// Each way in which a command reaches the bot. Each gives the bot's answer.
+// Sends a command to the bot through each entry point and returns the reply.
 import type { AgentTown } from "./agents.ts";
 import { callTool, textOf } from "./mcp.ts";
 import { wordsOf } from "./talk.ts";

@@ -1,4 +1,4 @@
-// The bot with all of the demo around it: sign-in, agents, every seed of the sample cluster and every outside system.
+// Starts the bot with the whole demo: sign-in, agents, every seed of the sample cluster and every external system.
 import { after } from "node:test";
 import { parse, stringify } from "yaml";
 import { helmSample } from "../../demo/cluster/seed/helm.ts";

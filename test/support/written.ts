@@ -1,4 +1,4 @@
-// A file that is there for as long as its test.
+// Writes a temporary file that is removed after the test.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,5 +1,6 @@
-// What the API server does for the manager `kubectl` alone: objects of client-side applies go on without conflicts, and their
-// annotation stays current (apimachinery, util/managedfields/internal/lastappliedmanager.go and lastappliedupdater.go).
+// Handles kubectl's last-applied annotation in server-side apply, as the API server does for the manager `kubectl`.
+// Objects from client-side applies cause no conflicts, and their annotation stays current.
+// Source: apimachinery, util/managedfields/internal/lastappliedmanager.go and lastappliedupdater.go.
 import { asObject, asString, canonicalText, isObject, type JsonObject } from "../json.ts";
 import type { Struct } from "../schema/types.ts";
 import { difference, emptySet, type FieldSet } from "./field-set.ts";

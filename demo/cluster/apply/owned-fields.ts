@@ -1,4 +1,4 @@
-// Which fields a value has, and which fields two values differ in: the walkers of structured-merge-diff's typed package.
+// Lists the fields of a value and compares two values, as structured-merge-diff's typed package does.
 import { asList, equal, isObject, type Json } from "../json.ts";
 import type { Type } from "../schema/types.ts";
 import { emptySet, type FieldPath, type FieldSet, hasMember, insert } from "./field-set.ts";

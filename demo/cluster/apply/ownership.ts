@@ -1,4 +1,4 @@
-// Who owns which field after an update or an apply, and what an apply leaves of the object: merge/update.go.
+// Computes field ownership after an update or apply, and the applied object, as merge/update.go does.
 import { equal, isObject, type JsonObject } from "../json.ts";
 import { type Struct, zeroOf } from "../schema/types.ts";
 import { applyConflict } from "../status.ts";

@@ -1,4 +1,4 @@
-// How a value of a type is owned: as one leaf, member by member, or item by item.
+// Classifies how a value's fields are owned in server-side apply: as one leaf, by member or by item.
 import { canonicalText, isObject, type Json, type JsonObject } from "../json.ts";
 import type { Type } from "../schema/types.ts";
 

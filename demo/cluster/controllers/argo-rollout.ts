@@ -1,4 +1,4 @@
-// A stand-in for the controller of Argo Rollouts: weights by pods, pauses until promoted, blue-green and workloadRef. It runs no analysis.
+// A fake Argo Rollouts controller: weights by pod count, pauses, blue-green and workloadRef, but no analysis.
 import { templateHash } from "../identity.ts";
 import { asNumber, asObject, asObjects, asString, at, clone, ensureObject, equal, type JsonObject } from "../json.ts";
 import { controllerReference, type KubeObject, keyOf } from "../object.ts";

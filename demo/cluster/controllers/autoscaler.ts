@@ -1,4 +1,4 @@
-// HorizontalPodAutoscalers: they report what they see and keep the size they find.
+// A fake HorizontalPodAutoscaler controller that reports status and never changes the replica count.
 import { asString, at } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { type ControllerContext, condition, now, numberAt, setStatus } from "./context.ts";

@@ -1,4 +1,4 @@
-// What every controller works with: reading and writing through the registry under its own name, and recording events.
+// Shared helpers of the sample cluster's controllers: read and write objects, set conditions and record events.
 
 import { hash } from "node:crypto";
 import { asNumber, asObject, asObjects, asString, at, type Json, type JsonObject } from "../json.ts";

@@ -1,4 +1,4 @@
-// CustomResourceDefinitions: their names are accepted and they count as established at once.
+// The CustomResourceDefinition controller: accepts the names and marks a definition as established at once.
 import { asObject, asObjects, asString, at } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { type ControllerContext, condition, now, setStatus, specOf } from "./context.ts";

@@ -1,4 +1,4 @@
-// The status of a Deployment: counts, Available and Progressing, with the reasons and words of the real controller.
+// Computes a Deployment's status, with the conditions, reasons and messages of the real controller.
 import { asNumber, asObjects, asString, at, type JsonObject } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { type Conditions, jsonList, numberAt, withCondition } from "./context.ts";

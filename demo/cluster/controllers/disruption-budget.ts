@@ -1,4 +1,4 @@
-// PodDisruptionBudgets: how many of the pods they cover may be evicted now.
+// The PodDisruptionBudget controller: computes how many of the covered pods may be evicted.
 import { at } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { matchesSelector } from "../selectors.ts";

@@ -1,4 +1,4 @@
-// The Job controller: pods until enough have succeeded or too many have failed.
+// The Job controller: creates pods until enough have succeeded or too many have failed.
 import { asNumber, asObject, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { controllerOf, type KubeObject, keyOf } from "../object.ts";
 import {

@@ -1,4 +1,4 @@
-// Runs the controllers: every change of an object puts it, and what controls it, in a queue that the clock works off.
+// Runs the controllers: each change queues the object and its owner, and the cluster's clock drains the queue.
 
 import { standInScheduler } from "../../spark/job.ts";
 import { finishDeletion } from "../garbage.ts";

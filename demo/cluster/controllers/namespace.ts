@@ -1,4 +1,4 @@
-// What every namespace gets: the default service account and the cluster's root certificate.
+// Adds the default service account and the cluster's root certificate to every namespace.
 import type { KubeObject } from "../object.ts";
 import { type ControllerContext, kindOf, MANAGER } from "./context.ts";
 

@@ -1,4 +1,4 @@
-// Making and deleting the pods of a controller, with the events that go with it.
+// Creates and deletes a controller's pods, and records the events for them.
 import { asObject, clone, ensureObject, type JsonObject } from "../json.ts";
 import { controllerReference, type KubeObject, keyOf } from "../object.ts";
 import { type ControllerContext, isPodReady, kindOf, MANAGER, numberAt, record, specOf } from "./context.ts";

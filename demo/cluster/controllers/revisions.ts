@@ -1,4 +1,4 @@
-// ControllerRevisions of StatefulSets and DaemonSets: one per template, numbered, the oldest beyond the limit deleted.
+// Manages the ControllerRevisions of StatefulSets and DaemonSets: one per template, trimmed to the history limit.
 import { templateHash } from "../identity.ts";
 import { asNumber, asObject, at, clone, equal, type Json, type JsonObject } from "../json.ts";
 import { controllerReference, type KubeObject, keyOf } from "../object.ts";

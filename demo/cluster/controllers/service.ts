@@ -1,4 +1,4 @@
-// Services: their address, and the Endpoints and EndpointSlice with the ready pods behind them.
+// The Service controller: assigns an address, and lists the ready pods in the Endpoints and EndpointSlice.
 import { asObjects, asString, asStrings, at, type JsonObject } from "../json.ts";
 import { controllerReference, type KubeObject, keyOf } from "../object.ts";
 import { type ControllerContext, isPodReady, kindOf, MANAGER, specOf } from "./context.ts";

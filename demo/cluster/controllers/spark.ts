@@ -1,4 +1,4 @@
-// Runs the stand-in for the Spark Operator in the sample cluster.
+// Runs the fake Spark Operator in the sample cluster.
 import { hash } from "node:crypto";
 import { kept } from "../../../src/core/async/kept.ts";
 import type { JsonObject as Given } from "../../../src/core/json/json.ts";

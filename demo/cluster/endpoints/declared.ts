@@ -1,4 +1,4 @@
-// Whether an applied configuration fits its type: structured-merge-diff's words for fields nobody declared.
+// Checks an applied configuration against its type, with structured-merge-diff's error messages.
 import { isObject, type Json } from "../json.ts";
 import type { Struct, Type } from "../schema/types.ts";
 

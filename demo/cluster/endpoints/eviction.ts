@@ -1,4 +1,4 @@
-// pods/NAME/eviction: deletes a pod unless a PodDisruptionBudget stands against it.
+// Serves pods/NAME/eviction: deletes a pod unless a PodDisruptionBudget forbids it.
 import { type Answer, type Backend, bodyObject, type Call, isDryRun, json } from "../call.ts";
 import { isPodReady } from "../controllers/context.ts";
 import { asNumber, asObject, asString, at } from "../json.ts";

@@ -1,4 +1,4 @@
-// pods/NAME/log: what a container wrote, cut as the query asks, or followed.
+// Serves pods/NAME/log: a container's log, trimmed as the query asks, or streamed.
 import type { Answer, Backend, Call } from "../call.ts";
 import { asNumber, asObjects, asString, at } from "../json.ts";
 import { type KubeObject, microTime } from "../object.ts";

@@ -1,4 +1,4 @@
-// metrics.k8s.io/v1beta1: what pods and nodes use, computed from what they request.
+// Serves metrics.k8s.io/v1beta1: the usage of pods and nodes, computed from their resource requests.
 
 import { asObjects, asString, at, type JsonObject } from "../json.ts";
 import { apiTime, type KubeObject } from "../object.ts";

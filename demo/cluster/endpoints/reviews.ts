@@ -1,4 +1,4 @@
-// The reviews: who may do what, and who am I. They are answered, never stored.
+// Serves access reviews and self-subject reviews, which are answered and never stored.
 import type { User } from "../authenticate.ts";
 import type { Asked, Authorizer } from "../authorize.ts";
 import { asList, asObject, asString, at, isObject, type Json, type JsonObject } from "../json.ts";

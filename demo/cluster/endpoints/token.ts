@@ -1,4 +1,4 @@
-// serviceaccounts/NAME/token: issues a bearer token of the account with an end.
+// Serves serviceaccounts/NAME/token: issues an expiring bearer token for the service account.
 import { type Answer, type Backend, bodyObject, type Call, json } from "../call.ts";
 import { asNumber, asObject, asString } from "../json.ts";
 import { apiTime } from "../object.ts";

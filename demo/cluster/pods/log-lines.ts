@@ -1,4 +1,4 @@
-// What the containers of the sample cluster say: believable lines for starting, working and failing.
+// Generates realistic container log lines for start-up, normal work and failure.
 
 export interface Speaker {
   /** The container's name. */

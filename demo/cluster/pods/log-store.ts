@@ -1,4 +1,4 @@
-// What the containers of the sample cluster have written: one list of lines per container and run.
+// Stores the container logs of the sample cluster, one list of lines per container and run.
 
 export interface LogLine {
   readonly timeMs: number;

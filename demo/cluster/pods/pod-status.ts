@@ -1,4 +1,4 @@
-// The status of a pod as the kubelet writes it, from the state of its containers.
+// Computes a pod's status from the state of its containers, as the kubelet does.
 import { asObjects, asString, at, type JsonObject } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { qosClass } from "../strategy.ts";

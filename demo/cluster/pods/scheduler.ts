@@ -1,4 +1,4 @@
-// The scheduler: a node for every pod without one, or the reason why there is none.
+// The sample cluster's scheduler: assigns a node to each pod, or records why none fits.
 import { type ControllerContext, condition, kindOf, now, record, specOf } from "../controllers/context.ts";
 import { asObjects, asStrings, at, clone, ensureObject } from "../json.ts";
 import { type KubeObject, keyOf } from "../object.ts";

@@ -1,4 +1,4 @@
-// The kinds that CustomResourceDefinitions add: their schema as a type, its defaults, and its checks.
+// Builds kinds from CustomResourceDefinitions, and applies their schema's defaults and validation.
 import { asList, asObjects, asString, at, clone, equal, isObject, type Json, type JsonObject } from "../json.ts";
 import { ALL_VERBS, type Kind } from "../kinds.ts";
 import type { KubeObject } from "../object.ts";

@@ -1,4 +1,4 @@
-// Finds the keys that stand twice in one object of a JSON text, which JSON.parse passes over in silence.
+// Finds duplicate keys in JSON text, which JSON.parse silently ignores.
 
 interface Frame {
   readonly path: string;

@@ -1,4 +1,4 @@
-// Which names and labels the API server takes: apimachinery's pkg/util/validation.
+// Validates names and labels as apimachinery's pkg/util/validation does.
 import type { Kind } from "../kinds.ts";
 import { type FieldError, wrongValue } from "../status.ts";
 

@@ -1,4 +1,4 @@
-// Validation of what a writer sends: names, required fields, what may not change; with the server's words.
+// Validates names, required fields and immutable fields of a write, with the API server's messages.
 import {
   asNumber,
   asObjects,

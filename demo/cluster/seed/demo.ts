@@ -1,4 +1,4 @@
-// The sample cluster of the demo: its users, its trouble and everything it starts with.
+// Seeds the demo's sample cluster: its users, its broken image and its initial objects.
 import type { TokenUser } from "../authenticate.ts";
 import type { JsonObject } from "../json.ts";
 import type { ObjectAccess } from "../objects.ts";

@@ -1,4 +1,4 @@
-// A Helm release to read: `blog` in the namespace `web`, with two revisions stored as Helm stores them.
+// Seeds the Helm release `blog` in the namespace `web`, with two revisions stored as Helm stores them.
 import { gzipSync } from "node:zlib";
 import { clusterGroup } from "../../sign-in/section.ts";
 import type { JsonObject } from "../json.ts";

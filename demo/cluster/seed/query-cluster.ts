@@ -1,4 +1,4 @@
-// The workers of the data team's Trino: too few for the queries of its stand-in.
+// Seeds the workers of the data team's Trino, which are too few for the fake Trino's queries.
 import { asObject, at, type JsonObject } from "../json.ts";
 import type { ObjectAccess } from "../objects.ts";
 import { statefulSet } from "./workload.ts";

@@ -1,4 +1,4 @@
-// Rights in the sample cluster once people sign in: they read, an approval adds what its verb takes, and the bot acts as them.
+// Seeds RBAC for the demo with sign-in: users can read, approvals add a verb's rights, and the bot impersonates.
 
 import { verbs } from "../../../src/commands/index.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";

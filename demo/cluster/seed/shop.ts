@@ -1,4 +1,4 @@
-// The namespace `shop`: a checkout whose last release crashes, and what stands around it.
+// Seeds the namespace `shop`: a checkout whose latest release crashes, and its neighbours.
 
 import { templateHash } from "../identity.ts";
 import { asObject, at, clone, type JsonObject } from "../json.ts";

@@ -1,4 +1,4 @@
-// Manifests of ordinary workloads, written short for the seeds.
+// Short builders for the manifests of ordinary workloads, used by the seeds.
 import type { JsonObject } from "../json.ts";
 
 export interface Workload {

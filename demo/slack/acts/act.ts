@@ -1,4 +1,4 @@
-// One thing a person does on the page, turned into what Slack would do with it.
+// Performs a user's action on the local Slack page as Slack would.
 
 import type { Inside } from "../inside.ts";
 import type { PageAct } from "../page-protocol.ts";

@@ -1,4 +1,4 @@
-// What comes of something a person does, and the words Slack shows when the app did not answer well.
+// The outcome of a user action, shared payload fields, and Slack's error texts for a failed app response.
 import type { Inside } from "../inside.ts";
 import type { Answer } from "../line.ts";
 import type { PageActResult } from "../page-protocol.ts";

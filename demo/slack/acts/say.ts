@@ -1,4 +1,4 @@
-// A person writes, edits, deletes, reacts: ordinary messages, and files that go with them.
+// Handles a user posting, editing, deleting or reacting to a message, with its files.
 import { composed, richTextOf } from "../compose.ts";
 import type { Inside } from "../inside.ts";
 import { edit as editMessage, post, react as reactTo, remove as removeMessage } from "../messages.ts";

@@ -1,4 +1,4 @@
-// The values of inputs as `state.values` has them: what the app set at first, then what the person chose.
+// Builds `state.values` for inputs: the app's initial values, overlaid with the user's choices.
 import { elementsOf } from "../block-ids.ts";
 import { isObj, listOf, objOf, objsOf, textOf } from "../read.ts";
 import type { Obj } from "../records.ts";

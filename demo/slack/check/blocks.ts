@@ -1,4 +1,5 @@
-// Slack's rules for blocks, judged without any code of the app's. Limits: docs.slack.dev/reference/block-kit, @slack/types.
+// Validates blocks by Slack's rules, without using any of the app's code.
+// Limits: docs.slack.dev/reference/block-kit, @slack/types.
 
 import { isObj, listOf } from "../read.ts";
 import type { Obj } from "../records.ts";

@@ -1,4 +1,5 @@
-// Slack's rules for interactive elements, and where each may stand. Limits: @slack/types block-elements, docs.slack.dev/reference/block-kit.
+// Validates interactive elements, and where they may appear, by Slack's rules.
+// Limits: @slack/types block-elements, docs.slack.dev/reference/block-kit.
 import type { Obj } from "../records.ts";
 import { checkElementFields } from "./fields.ts";
 import { checkConfirm, checkOptions, checkOptionsOrGroups } from "./options.ts";

@@ -1,4 +1,5 @@
-// Which fields Slack knows on blocks, elements and views: anything else is `invalid additional property`. Source: @slack/types 3.2.
+// Lists the fields that Slack accepts on blocks, elements and views. Source: @slack/types 3.2.
+// Any other field is an `invalid additional property`.
 import type { Obj } from "../records.ts";
 import { complain, type Report } from "./report.ts";
 

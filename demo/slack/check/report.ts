@@ -1,4 +1,4 @@
-// Collects what is wrong with blocks and views, in the words and pointers of Slack's `response_metadata.messages`.
+// Collects validation errors of blocks and views, in the format of Slack's `response_metadata.messages`.
 
 import { isObj } from "../read.ts";
 import type { Obj } from "../records.ts";

@@ -1,4 +1,4 @@
-// Where a browser comes to sign in with Slack: who it is here, said with one click, and the way back with a code.
+// Serves the "Sign in with Slack" page: the user picks an identity and returns to the app with a code.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { cookie, cookieOf, isFromHere } from "../../sign-in/cookies.ts";
 import { html, redirect, sendPage } from "../../sign-in/html.ts";

@@ -1,4 +1,4 @@
-// "Sign in with Slack" as the local Slack's other parts see it: the app's settings for it, its codes and its key.
+// The state of "Sign in with Slack" in the local Slack: the app's settings, its codes and its signing key.
 import { type Codes, makeCodes } from "../../sign-in/codes.ts";
 import { newTokenKey, type TokenKey } from "../../sign-in/jwt.ts";
 import type { Clock } from "../clock.ts";

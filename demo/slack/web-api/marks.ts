@@ -1,4 +1,4 @@
-// pins.*, bookmarks.*, reactions.*: what hangs on channels and messages. Source: docs.slack.dev/reference/methods.
+// Implements pins.*, bookmarks.* and reactions.*. Source: docs.slack.dev/reference/methods.
 import type { Inside } from "../inside.ts";
 import { react } from "../messages.ts";
 import { textOf } from "../read.ts";

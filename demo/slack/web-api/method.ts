@@ -1,4 +1,4 @@
-// How one Web API method is written down: its tier, its scopes, and what it does.
+// Defines a Web API method (rate tier, scopes, handler) and the helpers that handlers share.
 import type { Inside } from "../inside.ts";
 import type { Tier } from "../rates.ts";
 import { textOf } from "../read.ts";

@@ -1,4 +1,4 @@
-// The bot scopes an app of this workspace has unless told otherwise: all that our methods and events ask for.
+// The default bot scopes of the local Slack's app: all that our methods and events need.
 
 /** Without `chat:write.public`: posting needs membership, so that `not_in_channel` is met in tests. */
 export const allScopes: readonly string[] = [

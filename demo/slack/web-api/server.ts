@@ -1,4 +1,4 @@
-// The Web API's front door: token, scope, pace, faults on order, then the method; every call is written down.
+// Serves the Web API: checks token, scope and rate limit, applies injected faults, runs the method and logs it.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { spoil, strike } from "../fault-effects.ts";

@@ -1,4 +1,4 @@
-// Asks Countersign about a tool call. One statement lets one call pass, and the next call is asked about again.
+// Asks Countersign to approve a tool call. One signed statement allows one call; the next needs a new approval.
 import { hash, randomUUID } from "node:crypto";
 import canonicalize from "canonicalize";
 import { createRemoteJWKSet, errors, jwtVerify } from "jose";

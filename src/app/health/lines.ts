@@ -1,4 +1,4 @@
-// What the bot's log says of its parts: one line when changes stop and one when they go on, and the same of parts that stop nothing.
+// Builds the log lines for a component that goes down or recovers, and for changes being blocked or allowed again.
 import { partList } from "../../core/parts.ts";
 import type { LogFields } from "../../core/ports/log.ts";
 import type { Known, News, Stepped } from "./step.ts";
@@ -9,7 +9,7 @@ export interface Line {
   readonly fields: LogFields;
 }
 
-/** At once, but for what may be down for a moment: of that only once it has lasted. */
+/** Logs at once, except for components that may be down briefly: those are logged only once the outage has lasted. */
 export function linesOf(before: ReadonlyMap<string, Known>, { known, news }: Stepped): readonly Line[] {
   const turned = [...known].flatMap(([key, now]) => {
     if (partList[now.kind].blinks) return [];
@@ -30,7 +30,7 @@ type Part = Pick<News["part"], "kind" | "name">;
 function begins(part: Part, { says, since }: { readonly says: string | null; readonly since: number }): Line {
   const { stops, alert } = partList[part.kind];
   const fields = { ...named(part), why: says, since: new Date(since).toISOString(), runbook: alert };
-  // A decision of people is no fault.
+  // A halt is a decision of people, not a fault.
   if (part.kind === "halt-agents") return { level: "info", message: "agents are refused", fields };
   const level = part.kind === "halt" ? "info" : "error";
   return { level, message: stops ? "all changes are refused" : "component is down", fields };

@@ -1,4 +1,4 @@
-// What is looked at in each part of the bot, when it counts as down, and what that means for people.
+// Defines the health check of each component of the bot, and what an outage means for users.
 import { textAt } from "../../core/json/json.ts";
 import { partList, type Refusing } from "../../core/parts.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -9,37 +9,37 @@ import { storeAway } from "../../core/store-away.ts";
 import { isUnheard, type Traffic } from "./traffic.ts";
 import type { Probe, Seen } from "./watch.ts";
 
-/** What the parts say of themselves; each is asked anew at every look. */
+/** The sources of the health checks. Each is read again at every check. */
 export interface Watched {
   readonly store: Pick<Store, "settings" | "outbox"> & Pick<Store, "transact">;
-  /** Whether the last transaction of anybody was refused by the store. */
+  /** Whether the store rejected the most recent transaction. */
   readonly lastCommitFailed: () => boolean;
-  /** When the oldest job became due that nobody runs, or null. */
+  /** When the oldest job that is not running became due, or null. */
   readonly oldestDueJob: () => Promise<number | null>;
   readonly queue: () => QueueState;
   readonly isConnected: () => boolean;
-  /** Why Slack takes nothing from the bot, for people; null where it does. */
+  /** Why Slack rejects the bot's calls, as text for people; null if it accepts them. */
   readonly tokenRefusal: () => Promise<string | null>;
-  /** null where it cannot be told from here: in Socket Mode, and where another replica may have heard what this one has not. */
+  /** Null if this replica can't tell: in Socket Mode, or where another replica may have received Slack's requests. */
   readonly traffic: () => Traffic | null;
-  /** Why changes are refused now: the very answers that people get. */
+  /** Why changes are refused at the moment. These are the same refusals that users get. */
   readonly refusing: Refusing;
-  /** Why the last checkpoint could not be made or kept, or null. */
+  /** Why the last checkpoint could not be made or stored, or null. */
   readonly unkept: () => string | null;
   /** What is wrong with outside systems, or null. */
   readonly systems: () => string | null;
-  /** As of when each cluster is known; null before its first whole listing. */
+  /** The time up to which each cluster's cache is current; null before its first complete list. */
   readonly clusters: () => ReadonlyMap<string, number | null>;
   readonly clock: Clock;
 }
 
-/** Longer than a sweep of the jobs and a round of the outbox by far, shorter than anybody's patience. */
+/** Much longer than a sweep of the jobs or a round of the outbox, but shorter than users will wait. */
 const lateMs = 60_000;
-/** A queue that is opened, or made anew after an outage. */
+/** Time for the queue to open, or to reconnect after an outage. */
 const queueLateMs = 10_000;
-/** Lines of the record are paced, and may lawfully wait. */
+/** Audit log lines are rate-limited, so some waiting is normal. */
 const messagesLateMs = 120_000;
-/** A watch is opened anew within seconds. */
+/** A broken watch reopens within seconds. */
 const staleMs = 30_000;
 
 export function probesOf(watched: Watched, clusters: readonly string[]): readonly Probe[] {
@@ -91,7 +91,7 @@ export function probesOf(watched: Watched, clusters: readonly string[]): readonl
   ];
 }
 
-/** A read; and where the last transaction failed, one that changes nothing but shows whether the store takes any. */
+/** Tests a read. If the last transaction failed, it also tests a harmless write. */
 async function storeSays({ store, lastCommitFailed, clock }: Watched): Promise<string | null> {
   try {
     await store.settings.get("halted");
@@ -107,7 +107,7 @@ function haltSays(halted: Awaited<ReturnType<Store["settings"]["get"]>>, unhalt:
   return `${textAt(halted, "by") || "Somebody"} halted them: ${textAt(halted, "reason")}. To continue: \`/ops ${unhalt} because REASON\``;
 }
 
-/** The store goes on telling what is due; between replicas it only takes a little longer. */
+/** Without the queue, jobs are still found in the store; between replicas it only takes a little longer. */
 function queueSays(queue: QueueState, now: number): string | null {
   if (queue.kind !== "away" || now - queue.since <= queueLateMs) return null;
   return `${queue.what} is down (${queue.says}). Jobs start some seconds later; none is lost.`;

@@ -1,13 +1,13 @@
-// How looks at the bot's parts become what is known and what is told: pure, once when it begins and once when it ends.
+// Turns health check results into component states and notifications: one when an outage begins, one when it ends.
 import { type PartHealth, partName } from "../../core/ports/health.ts";
 
-/** One look at one part. */
+/** The result of one health check of one component. */
 export type Look = Omit<PartHealth, "since">;
 
 export interface Known extends PartHealth {
-  /** Since when a part is away that people were told of; null: nobody needs to hear that it is well. */
+  /** The start of the outage that admins were notified of; null if no recovery notification is due. */
   readonly toldAwaySince: number | null;
-  /** How many looks in a row saw it as it is. */
+  /** How many checks in a row found this state. */
   readonly looks: number;
 }
 
@@ -20,14 +20,14 @@ export interface Stepped {
   readonly news: readonly News[];
 }
 
-/** What is shorter than this is nobody's news: a watch that is opened anew, a socket that Slack replaces. */
+/** Shorter outages are not reported, such as a watch that reopens or a socket that Slack replaces. */
 export const tellAfterMs = 30_000;
-/** Time alone does not show it: a clock that was set, or a machine that slept, makes old what was fresh a moment ago. */
+/** Time alone is not enough: after a clock change or a suspend, a fresh state can look old. */
 export const tellAfterLooks = 4;
 
 /**
- * A part that is away and back and away again within the bound stays away: nobody is told in between. A part that was not
- * looked at this time stays as it was known.
+ * Pure. A component that goes down, recovers and goes down again within `notifyAfterMs` counts as one outage.
+ * A component that was not checked this time keeps its state.
  */
 export function step(before: ReadonlyMap<string, Known>, looks: readonly Look[], now: number): Stepped {
   const known = new Map(before);
@@ -44,7 +44,7 @@ export function step(before: ReadonlyMap<string, Known>, looks: readonly Look[],
 
 function lookedAt(before: Known | undefined, look: Look, now: number): Known {
   const isSame = before !== undefined && (before.says === null) === (look.says === null);
-  // A clock that was put back must not make a part away since a time that is not yet.
+  // If the clock was put back, the start of the state must not lie in the future.
   const since = isSame ? Math.min(before.since, now) : now;
   const looks = isSame ? before.looks + 1 : 1;
   return { ...look, since, looks, toldAwaySince: before?.toldAwaySince ?? null };

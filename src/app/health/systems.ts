@@ -1,19 +1,19 @@
-// Whether all outside systems answer: each is asked once a minute, and what was heard last is told at once.
+// Checks once a minute whether the outside systems answer, and reports the latest result without waiting.
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Refusal } from "../../core/refusal.ts";
 
 /** One server of a system. */
 export interface Examined {
-  /** For the admin. */
+  /** Its name in messages to the admin. */
   readonly called: string;
-  /** null when all is well with it. */
+  /** Returns null if the server is healthy. */
   readonly examine: () => Promise<Refusal | null>;
 }
 
-/** Their pace is theirs: most limit how often they are asked. */
+/** Most systems limit how often they may be called. */
 const everyMs = 60_000;
 
-/** `systems` as they are opened now: an accepted configuration may have changed them. */
+/** `systems` is called for each round, because an accepted configuration may have changed them. */
 export function systemsLook(systems: () => readonly Examined[], clock: Clock): () => string | null {
   let wrong: readonly string[] = [];
   let asked: { readonly at: number; isDone: boolean } | null = null;

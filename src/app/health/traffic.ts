@@ -1,17 +1,17 @@
-// Whether Slack's requests still arrive in HTTP mode: each post of the bot's own comes back to it as an event.
+// Detects whether Slack's requests still arrive in HTTP mode: each post of the bot should come back as an event.
 
 export interface Traffic {
   /** When the bot last posted; null before the first time. Times are in ms. */
   readonly postedAt: number | null;
   /** When Slack last sent anything, or the bot started. */
   readonly heardAt: number;
-  /** When the bot first posted something for which nothing came; null while all is well. */
+  /** The time of the first post after which Slack sent nothing; null if there is none. */
   readonly unheardSince: number | null;
 }
 
-/** Slack sends an event within seconds, and again after a minute where it was not taken (docs.slack.dev/apis/events-api). */
+/** Slack sends an event within seconds, and retries after a minute (docs.slack.dev/apis/events-api). */
 const comesWithinMs = 120_000;
-/** The event of a post may be there before the answer to it. */
+/** The event for a post may arrive before the response to that post. */
 const soonerMs = 10_000;
 
 export const silent = (now: number): Traffic => ({ postedAt: null, heardAt: now, unheardSince: null });
@@ -25,7 +25,7 @@ export function heard({ postedAt }: Traffic, now: number): Traffic {
   return { postedAt, heardAt: now, unheardSince: null };
 }
 
-/** Something should have come, and did not. */
+/** Whether an expected event from Slack is overdue. */
 export function isUnheard({ unheardSince }: Traffic, now: number): boolean {
   return unheardSince !== null && now - unheardSince > comesWithinMs;
 }

@@ -1,4 +1,4 @@
-// Looks at the bot's parts every few seconds, keeps what it saw, and tells what is new.
+// Runs the health checks every few seconds, keeps the results, and notifies the admins of changes.
 import { partList } from "../../core/parts.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Health, PartKind } from "../../core/ports/health.ts";
@@ -12,42 +12,42 @@ export interface Probe {
   readonly kind: PartKind;
   readonly name: string;
   readonly title: string;
-  /** What it throws is logged, and the part is not well. */
+  /** Runs the check. A thrown error is logged, and the component counts as down. */
   readonly look: () => Promise<Seen> | Seen;
 }
 
 /**
- * null when the part is well, else what is wrong and what it means, for people; `early` where changes go on for now, `loading` where
- * the bot has only just started to read it.
+ * Null if the component is healthy; otherwise the problem and its impact, as text for people.
+ * `early` is a warning while changes are still allowed. `loading` means that the bot has only just started to read it.
  */
 export type Seen = string | { readonly early: string } | { readonly loading: string } | null;
 
 export interface HealthWatch extends Health {
-  /** One round at once; rounds never overlap. */
+  /** Runs one round of checks immediately. Rounds never overlap. */
   look(): Promise<void>;
-  /** Sees whatever changed before the call: a round under way may have looked before that. */
+  /** Runs a round that starts after this call, since a running round may have missed a recent change. */
   lookAnew(): Promise<void>;
-  /** Ends the looking. Safe to call twice. */
+  /** Stops the checks. Safe to call twice. */
   stop(): Promise<void>;
 }
 
 export interface WatchOptions {
   readonly probes: readonly Probe[];
-  /** Tells all that is new at once; what it throws is logged, and told at the next round. */
+  /** Sends all new events at once. If it throws, the error is logged and the events are sent with the next round. */
   readonly tell: (news: readonly News[]) => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 const everyMs = 5_000;
-/** Until everything was well once: somebody waits for a start to become ready. */
+/** Used until all components have been healthy once, because somebody is waiting for readiness. */
 const everyMsAtStart = 1_000;
-/** A part that does not even say how it is within this is away. */
+/** A component whose check takes longer counts as down. */
 const lookWithinMs = 4_000;
-/** More than there are parts, twice: what could not be told for so long is not news any more. */
+/** More than twice the number of components. Older unsent events are out of date. */
 const maxUntold = 200;
 
-/** Looks at once, then every few seconds until stopped. */
+/** Checks at once, then every few seconds until stopped. */
 export function watchHealth(options: WatchOptions): HealthWatch {
   const { clock, log } = options;
   const stopping = new AbortController();
@@ -104,13 +104,13 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   };
 }
 
-/** All begin at once, so one deadline is that of each. */
+/** All checks start together, so they share one deadline. */
 async function lookAtAll({ probes, clock, log }: WatchOptions, stopping: AbortSignal): Promise<readonly Look[]> {
   const deadline = new AbortController();
   const late = clock
     .wait(lookWithinMs, AbortSignal.any([deadline.signal, stopping]))
     .then(() => "The check got no answer.");
-  // A reason that is at hand: without one an error is made each time.
+  // Without a given reason, `abort` would create an Error each time.
   return Promise.all(probes.map((probe) => lookAt(probe, late, log))).finally(() => deadline.abort("over"));
 }
 

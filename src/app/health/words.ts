@@ -1,4 +1,4 @@
-// What those who run the bot are told when a part of it stops or goes on working: one message for all that is new.
+// Renders one message to the admins that lists the components that went down or recovered.
 
 import { bold, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import { partList } from "../../core/parts.ts";

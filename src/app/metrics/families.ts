@@ -1,4 +1,4 @@
-// Every metric of the bot's own, as data: what is registered, and what the reference page says.
+// Defines the bot's Prometheus metrics as data, for both the registry and the reference page.
 
 export interface Family {
   readonly kind: "counter" | "gauge" | "histogram";

@@ -1,4 +1,4 @@
-// The store with a stopwatch around its transactions, counting what they recorded once it is durable.
+// Wraps the store to time its transactions, and to count audit events once they are committed.
 
 import { textAt } from "../../core/json/json.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../core/ports/store.ts";
@@ -8,12 +8,12 @@ import type { Stopwatch } from "./measured-surface.ts";
 import type { Metrics } from "./registry.ts";
 
 export interface StoreWatch {
-  /** A transaction is durable, or the store did not take it. Must not throw. */
+  /** Called when a transaction was committed, or the store was unavailable. Must not throw. */
   readonly committed?: () => void;
   readonly unavailable?: () => void;
-  /** A new message stands in Slack. Must not throw. */
+  /** Called when a new message was posted in Slack. Must not throw. */
   readonly posted?: () => void;
-  /** What a durable transaction recorded, in order. Must not throw. */
+  /** Called with the audit records of a committed transaction, in order. Must not throw. */
   readonly recorded?: (records: readonly AuditRecord[]) => void;
 }
 
@@ -36,7 +36,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
       let records: AuditRecord[] = [];
       try {
         const value = await store.transact((tx) => {
-          // Anew at each try: what a try before recorded is not there.
+          // Reset for each attempt: the records of an earlier one were rolled back.
           records = [];
           return work(noting(tx, records));
         });

@@ -1,4 +1,4 @@
-// The surface with a stopwatch around it: how long what somebody asked takes to be decided, and how it comes out.
+// Wraps the surface to measure the duration and outcome of commands, votes, buttons and the App Home.
 import type { Reply, Surface } from "../../core/ports/surface.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Metrics } from "./registry.ts";

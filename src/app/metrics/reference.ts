@@ -1,4 +1,4 @@
-// The reference page of the metrics, from the values that register them.
+// Generates the reference page of the metrics from their definitions.
 import { type Family, families } from "./families.ts";
 
 /** `ofProcess`: from `processFamilies`. */

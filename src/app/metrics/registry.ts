@@ -1,4 +1,4 @@
-// The registry: prom-client's metrics made of the families, the process's own beside them.
+// Registers the bot's metrics and Node's process metrics with prom-client.
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { type Family, type FamilyName, families } from "./families.ts";
 
@@ -11,13 +11,13 @@ export type Labels = Readonly<Record<string, string>>;
 export interface Metrics {
   count(name: Named<"counter">, labels?: Labels, by?: number): void;
   set(name: Named<"gauge">, value: number, labels?: Labels): void;
-  /** What a gauge said before is not true any more, under any label. */
+  /** Clears the gauge for all labels. */
   forget(name: Named<"gauge">): void;
   /** In seconds. */
   observe(name: Named<"histogram">, seconds: number, labels?: Labels): void;
   readonly contentType: string;
   text(): Promise<string>;
-  /** Nothing is told any more. */
+  /** Removes all metrics from the registry. */
   close(): void;
 }
 
@@ -59,12 +59,15 @@ export function makeMetrics(): Metrics {
   };
 }
 
-/** Every Node program tells these names, and `job` is whatever the release or the scrape is called: this label says that they are ours. */
+/**
+ * Every Node program exports these names, and `job` depends on the release or the scrape. This label marks them as
+ * ours.
+ */
 const ofTheProcess = { program: "countersign" };
 
 let measured: Registry | null = null;
 
-/** Once: prom-client cannot stop its timer and its watch on the collector, and each start anew would leave one more of each. */
+/** Created once: prom-client can't stop its timer and GC observer, so each restart would leak one of each. */
 function processRegistry(): Registry {
   if (measured !== null) return measured;
   measured = new Registry();
@@ -73,7 +76,7 @@ function processRegistry(): Registry {
   return measured;
 }
 
-/** Names and help of what prom-client tells of the process itself, as this version of it does. */
+/** The names and help texts of prom-client's process metrics, in the installed version. */
 export async function processFamilies(): Promise<readonly { readonly name: string; readonly help: string }[]> {
   const all = await processRegistry().getMetricsAsJSON();
   return all.map(({ name, help }) => ({ name, help }));

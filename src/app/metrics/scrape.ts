@@ -1,4 +1,4 @@
-// What is asked at each scrape: figures of the whole store and of the connections, each within a bound of its own.
+// Updates the gauges at each Prometheus scrape from the store and the connections, with a timeout per source.
 import { partList } from "../../core/parts.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { type Health, partName } from "../../core/ports/health.ts";
@@ -20,9 +20,9 @@ export interface Sources {
   readonly isSealed: () => boolean;
   /** When each socket to Slack opened. */
   readonly sockets: () => readonly number[];
-  /** Of the app, as Slack counts them; null where it did not say. */
+  /** The app's socket count as Slack reports it; null if it did not. */
   readonly appSockets: () => number | null;
-  /** Since when Slack's payloads can come, or null. */
+  /** Since when the bot can receive Slack's payloads, or null. */
   readonly connectedSince: () => number | null;
   /** When Slack last sent anything, and when the bot last posted; null before the first. */
   readonly traffic: () => { readonly postedAt: number | null; readonly heardAt: number };
@@ -45,7 +45,7 @@ const sourceWithinMs = 1_500;
 
 type GaugeName = Parameters<Metrics["set"]>[0];
 
-/** Sets every gauge; what cannot be read in time is forgotten, so that no old figure passes for a new one. */
+/** Sets every gauge. One that can't be read in time is cleared, so that no old value passes for a new one. */
 export async function scrape(metrics: Metrics, sources: Sources): Promise<void> {
   const age = (at: number | null): number => (at === null ? 0 : Math.max(0, sources.clock.now() - at) / 1_000);
   const read = async (source: string, gauges: readonly GaugeName[], work: () => Promise<void>): Promise<void> => {
@@ -84,7 +84,7 @@ function connections(metrics: Metrics, sources: Sources, age: Age): void {
     if (asOf !== null) metrics.set("countersign_cluster_cache_age_seconds", age(asOf), { cluster });
   }
   for (const part of sources.health.parts()) {
-    // A halt is a decision, and no part that does not work.
+    // A halt is a decision, not a component that is down.
     if (part.kind !== "halt" && part.kind !== "halt-agents")
       for (const name of ["countersign_component_down", "countersign_part_away"] as const)
         metrics.set(name, part.says === null ? 0 : 1, { part: partName(part) });

@@ -1,4 +1,4 @@
-// The main loop's last turn in a word of shared memory, so that another thread can tell how long ago it was.
+// Writes the main loop's heartbeat to shared memory, so that another thread can detect a hang.
 
 /** Whole milliseconds of the process's own monotonic clock: the same in all its threads, and no clock change moves it. */
 function monotonicMs(): bigint {

@@ -1,4 +1,4 @@
-// The listener for whoever supervises the bot, in a thread of its own: `/healthz` is not on the main loop's mercy.
+// Starts the health and metrics listener in its own thread, so that `/healthz` answers even if the main loop hangs.
 import { Worker } from "node:worker_threads";
 import type { WebResponse } from "../../core/http/route.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -28,7 +28,7 @@ export interface ListenFor {
   readonly answerWithinMs?: number;
 }
 
-/** Resolves when it listens, or when it is known that it cannot: then the bot goes on without, and the log says so. */
+/** Resolves when it listens or has failed to. After a failure the bot runs without it, and logs that. */
 export async function listenForOperations(of: ListenFor): Promise<OperationsListener> {
   const { host, port, answers, log, compileCache, hungAfterMs = 10_000, answerWithinMs = 3_000 } = of;
   const heartbeat = startHeartbeat();
@@ -58,7 +58,7 @@ export async function listenForOperations(of: ListenFor): Promise<OperationsList
   worker.on("error", (error) => log.error("health check thread crashed", { error }));
   worker.on("exit", () => {
     started.resolve(null);
-    // Whoever supervises finds nobody and starts the process again: better than an answer that nobody stands for.
+    // The supervisor then gets no answer and restarts the process, which is better than a false answer.
     if (!isClosing) log.error("health checks stopped");
   });
   return {

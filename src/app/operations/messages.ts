@@ -1,13 +1,13 @@
-// What the main loop and the listener's thread say to each other.
+// The messages between the main loop and the health listener's thread.
 import type { WebResponse } from "../../core/http/route.ts";
 
 export interface ListenerOrders {
   readonly host: string;
   readonly port: number;
   readonly beat: SharedArrayBuffer;
-  /** A main loop that has not turned for longer is hung. */
+  /** A main loop without a heartbeat for longer counts as hung. */
   readonly hungAfterMs: number;
-  /** What the main loop is asked for it must answer within this. */
+  /** The timeout of a request that is forwarded to the main loop. */
   readonly answerWithinMs: number;
   /** Paths that the main loop answers. */
   readonly paths: readonly string[];

@@ -1,20 +1,20 @@
-// `/readyz`: what does not work and since when, as JSON; parts may be left out of the question.
+// Builds the `/readyz` response: which components are down and since when, as JSON.
 
 import type { WebResponse } from "../../core/http/route.ts";
 import { partList, runbookOf } from "../../core/parts.ts";
 import { type PartHealth, partName } from "../../core/ports/health.ts";
 
 export interface Standing {
-  /** Why the process takes nothing in (it starts, or stops), or null. */
+  /** Why the process is not serving (it is starting or stopping), or null. */
   readonly notServing: { readonly says: string; readonly since: number } | null;
   readonly parts: readonly PartHealth[];
 }
 
 /**
- * 200 when everything works that was asked about. `exclude=store`, as often as wanted, leaves a part out; `exclude=cluster` all
- * clusters, `exclude=record` whatever else stops changes alone, and `exclude=messages` a refused token of Slack's, since people are
- * still to be told so. Whether the process serves at all cannot be left out. `changesStopped` lists each cause for which changes are
- * refused, whatever was left out.
+ * Returns 200 if all included components work. `exclude=NAME` leaves one out, and may be repeated.
+ * `exclude=cluster` covers all clusters. `exclude=record` also covers checkpoints, clock and restart, which only block
+ * changes. `exclude=messages` also covers a rejected Slack token, since people must still be told about it.
+ * The process's own state can't be excluded. `changesStopped` always lists every reason why changes are refused.
  */
 export function readiness({ notServing, parts }: Standing, query: URLSearchParams): WebResponse {
   const excluded = new Set(query.getAll("exclude"));

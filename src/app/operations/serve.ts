@@ -1,4 +1,4 @@
-// What the listener's thread does: answers for the main loop's life by itself, and hands on what only the main loop knows.
+// The HTTP server of the health listener's thread: answers `/healthz` itself, and forwards the rest to the main loop.
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { parentPort } from "node:worker_threads";
@@ -9,7 +9,7 @@ import { type FromListener, healthPath, type ListenerOrders, type ToListener } f
 // An import would read each of its exports, and with them load Node's whole HTTP client: half of this thread's start.
 const { createServer } = process.getBuiltinModule("node:http");
 
-/** A supervisor and a few scrapers; whoever asks more often is turned away before the main loop hears of it. */
+/** Enough for a supervisor and a few scrapers. Further requests are rejected before they reach the main loop. */
 const maxWaiting = 32;
 
 interface Waiting {
@@ -91,7 +91,7 @@ export function serve(orders: ListenerOrders): Server {
   return server;
 }
 
-/** The main loop's answer to what was handed on. */
+/** Sends the main loop's answer to a forwarded request. */
 export function hear({ id, response }: ToListener): void {
   const asked = take(id);
   if (asked !== null) send(asked, response);

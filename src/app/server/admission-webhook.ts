@@ -1,4 +1,5 @@
-// `POST /admission/CLUSTER`: Kubernetes' AdmissionReview. Anybody can ask, so a refusal tells nothing of any request.
+// Serves `POST /admission/CLUSTER`, the Kubernetes admission webhook that allows only approved changes.
+// Anybody can call it, so a denial reveals nothing about any request.
 
 import type { Route } from "../../core/http/route.ts";
 import { plain } from "../../core/http/route.ts";

@@ -1,4 +1,4 @@
-// The other end of the bot's Unix socket: what the command line asks of a running bot.
+// The command line's client for the Unix socket of a running bot.
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { type ControlStatus, controlPath, fitsSocket, type Proving, type Prunable } from "./control.ts";

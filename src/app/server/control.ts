@@ -1,4 +1,5 @@
-// The running bot's Unix socket in the data directory: how the command line asks it, since it alone has the store open.
+// Serves status and audit data to the command line on a Unix socket in the data directory.
+// Only the running bot has the store open.
 import { rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { connect } from "node:net";
@@ -16,9 +17,9 @@ export interface ControlStatus {
   readonly records: number;
   /** Messages that wait for Slack, and since when the oldest does. */
   readonly backlog: { readonly count: number; readonly oldestCreatedAt: number | null };
-  /** Why the audit log may not go on, or null. */
+  /** Why the audit log is locked, or null. */
   readonly sealed: string | null;
-  /** Why changes are refused now, cause by cause, as `/readyz` tells it. */
+  /** Each reason why changes are refused at the moment, as in `/readyz`. */
   readonly changesStopped: readonly Stopped[];
 }
 
@@ -30,12 +31,12 @@ export interface Proving {
   readonly key: string;
 }
 
-/** What the next pruning would take, or why there is none. */
+/** What the next pruning would delete, or why it would be skipped. */
 export type Prunable =
   | { readonly kind: "pruned"; readonly records: number; readonly requests: number; readonly others: number }
   | { readonly kind: "kept"; readonly why: string };
 
-/** What the bot answers; none of it changes anything but that a checkpoint may be signed earlier than it was due. */
+/** The data behind the socket. No call changes anything, except that a checkpoint may be signed early. */
 export interface ControlSource {
   readonly status: () => Promise<ControlStatus>;
   /** The log's lines in order, without newlines. */
@@ -46,14 +47,14 @@ export interface ControlSource {
 }
 
 export interface Control {
-  /** Takes the socket away; answers under way are cut. Safe to call twice. */
+  /** Removes the socket, and cuts off responses in progress. Safe to call twice. */
   close(): Promise<void>;
 }
 
 /** Source: unix(7), `sun_path` of 108 bytes on Linux; macOS has 104, and one byte ends it. */
 const maxPathBytes = 103;
 
-/** From here where that is shorter: both ends may so stand deep in a file system. */
+/** Uses the relative path if that is shorter, so that deep directories still fit a socket path. */
 export function controlPath(dataDirectory: string): string {
   const path = join(dataDirectory, "control.sock");
   const fromHere = relative(process.cwd(), path);

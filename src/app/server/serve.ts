@@ -1,4 +1,4 @@
-// The listener of Socket Mode; in HTTP mode the same routes are answered beside Slack's own path.
+// The web server for Socket Mode. In HTTP mode the same routes are served beside Slack's own path.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Answering } from "../../core/http/route.ts";

@@ -1,4 +1,4 @@
-// OpenTelemetry's SDK, loaded only where traces are configured, and sending them by OTLP over HTTP.
+// Loads OpenTelemetry's SDK if traces are configured, and exports spans by OTLP over HTTP.
 import type { TracesConfig } from "../../core/config/config.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { makeSpans, type TracedSpans } from "./spans.ts";

@@ -1,4 +1,4 @@
-// The trace of a request: its ids follow from the request's, so that every process joins it without asking another.
+// Derives a request's trace and span ids from its id, so that all replicas join the same trace.
 import { createHash } from "node:crypto";
 import { type SpanContext, TraceFlags } from "@opentelemetry/api";
 import type { RequestId } from "../../core/ids.ts";

@@ -1,4 +1,4 @@
-// Spans by OpenTelemetry: what is under way is kept per call chain, and the record says what happened within it.
+// Implements the Spans port with OpenTelemetry, and adds audit records to the current span as events.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Context, ROOT_CONTEXT, type Span, SpanStatusCode, type Tracer, trace } from "@opentelemetry/api";
 import type { RequestId } from "../../core/ids.ts";
@@ -8,7 +8,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { requestTrace } from "./request-trace.ts";
 
 export interface TracedSpans extends Spans {
-  /** Records that became durable: events of the span under way, and of a new request the span that stands for it. */
+  /** Adds committed audit records as events of the current span. For a new request it also creates the root span. */
   recorded(records: readonly AuditRecord[]): void;
 }
 

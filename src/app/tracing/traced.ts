@@ -1,4 +1,4 @@
-// Spans around what people ask, what jobs do, and what goes to a cluster: wrapped from outside, so that none of them knows.
+// Wraps the surface, the jobs and the clusters in tracing spans, so that they need not know about tracing.
 import type { RequestId } from "../../core/ids.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
@@ -28,7 +28,7 @@ export function tracedJob<J extends { readonly request: RequestId }, R>(
   return (job, signal) => spans.within({ name, request: job.request }, () => handler(job, signal));
 }
 
-/** Dry runs and writes; what is read is told by the spans around it. */
+/** Traces dry runs and writes. Reads are covered by the enclosing spans. */
 export function tracedClusters(clusters: Clusters, spans: Spans): Clusters {
   const seen = new WeakMap<Cluster, Cluster>();
   return {

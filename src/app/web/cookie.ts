@@ -1,6 +1,6 @@
-// The one cookie: which sign-in this browser is on.
+// Sets and reads the cookie that ties a browser to its sign-in.
 
-/** What the browser is told, and how it is read back. */
+/** Builds the cookie's headers, and reads it back. */
 export interface SignInCookie {
   read(header: string | undefined): string | null;
   set(secret: string): string;

@@ -1,4 +1,4 @@
-// Pages for people: plain HTML for a phone, without scripts, that no other page may frame and nothing may keep.
+// Renders plain HTML pages for phones, without scripts, with headers that forbid framing and caching.
 import { createHash } from "node:crypto";
 import type { WebResponse } from "../../core/http/route.ts";
 
@@ -7,7 +7,7 @@ export interface Page {
   readonly lines: readonly string[];
   /** Shown whole, in fixed width, to be copied. */
   readonly file?: { readonly name: string; readonly text: string };
-  /** A way on: a link, or a form that is sent by its button. */
+  /** The next step: a link, or a form with a submit button. */
   readonly action?:
     | { readonly kind: "link"; readonly href: string; readonly label: string }
     | {
@@ -26,7 +26,7 @@ const style =
 
 const styleHash = createHash("sha256").update(style).digest("base64");
 
-/** Cookies, addresses with codes and secrets pass here: nothing is kept, framed, guessed at or told to the next site. */
+/** These pages handle cookies and URLs with secrets, so caching, framing, MIME sniffing and referrers are off. */
 export const pageHeaders: Readonly<Record<string, string>> = {
   "content-type": "text/html; charset=utf-8",
   "cache-control": "no-store",

@@ -1,4 +1,4 @@
-// The pages of a sign-in, at `identity.baseUrl`: they translate between browser and flow, and decide nothing.
+// Serves the sign-in pages at `identity.baseUrl`. They connect the browser to the flow, and decide nothing.
 
 import type { Route, WebRequest, WebResponse } from "../../core/http/route.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -32,7 +32,7 @@ function pageRoutes(pages: SignInPages): readonly Route[] {
   const { flow, baseUrl } = pages;
   const cookie = signInCookie(baseUrl);
   const browser = (request: WebRequest): string | null => cookie.read(request.headers.get("cookie"));
-  /** As the provider was told it, whatever a proxy on the way made of the address. */
+  /** Uses the URL that the provider was given, whatever a proxy made of it. */
   const cameBackTo = (path: string, request: WebRequest): URL => {
     const url = new URL(`${baseUrl}${path}`);
     url.search = request.query.toString();
@@ -95,7 +95,7 @@ async function landing({ flow }: SignInPages, request: WebRequest): Promise<WebR
 }
 
 async function agree({ flow, baseUrl }: SignInPages, cookie: SignInCookie, request: WebRequest): Promise<WebResponse> {
-  // Beside the token: browsers say where a form was sent from, “null” from pages that tell no referrer, as ours.
+  // Besides the token, check where the form came from. Our pages send no referrer, so their origin is “null”.
   const site = request.headers.get("sec-fetch-site") ?? "same-origin";
   const origin = request.headers.get("origin") ?? "null";
   const isOurs = site === "same-origin" && (origin === "null" || origin === baseUrl);

@@ -1,7 +1,7 @@
-// What an expression gives whatever is asked, where that can be seen.
+// Detects CEL expressions that are always true or always false.
 import { type Expr, evaluateAlone, namesOf } from "./expression.ts";
 
-/** null where it depends on the question, or cannot be seen easily. */
+/** Returns null if the result depends on the question, or is not easy to determine. */
 export function alwaysGives(expr: Expr): boolean | null {
   if (namesOf(expr).size === 0) {
     const alone = evaluateAlone(expr);

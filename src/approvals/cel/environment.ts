@@ -1,4 +1,4 @@
-// The values that conditions are evaluated over, made of a question; what is not known is left out, so that asking fails.
+// Builds the variables of CEL conditions from a question. Unknown values are left out, so reading them fails.
 
 import type { CelInput } from "@bufbuild/cel";
 import type { Asker, Place, Question } from "../../core/policy/policy.ts";
@@ -9,7 +9,7 @@ import type { Values } from "./expression.ts";
 
 const made = new WeakMap<Question, Values>();
 
-/** Everything but `place` and `now`. One question is asked of many rules: the values are kept as long as it is. */
+/** All variables but `place` and `now`. Cached for the question's lifetime, because many rules see one question. */
 export function valuesOf(question: Question): Values {
   const kept = made.get(question);
   if (kept !== undefined) return kept;
@@ -30,7 +30,7 @@ export function valuesOf(question: Question): Values {
   return values;
 }
 
-/** `left`: fields that are left out, since of what is asked for in them it is not known whether it is so. */
+/** `left`: fields to leave out, because the value that the expression looks for in them is unknown. */
 export function whoValue(
   who: Asker,
   left: { readonly groups?: boolean; readonly onCall?: boolean; readonly subject?: boolean } = {},
@@ -46,7 +46,7 @@ export function whoValue(
   };
 }
 
-/** What a scope leaves open may be anything: it has no such field. Nor has an object labels that nobody has read. */
+/** Leaves out the fields that a scope does not fix, and the labels of an object if nobody has read them. */
 export function placeValue(place: Place): Record<string, CelInput> {
   const isScope = place.name === "";
   const known = { cluster: place.cluster, environment: place.environment, kind: place.kind };

@@ -1,4 +1,4 @@
-// One CEL expression: read within bounds, and evaluated to a yes, a no, or a reason why neither. The home of the CEL library.
+// Parses a CEL expression within size limits and evaluates it to true, false or a failure. Wraps the CEL library.
 import { type CelInput, celEnv, isCelError, parse, plan } from "@bufbuild/cel";
 import { RE2JS } from "re2js";
 
@@ -8,11 +8,11 @@ export type Values = Readonly<Record<string, CelInput>>;
 export interface Expression {
   readonly root: Expr;
   readonly nodes: number;
-  /** Searches by a pattern. */
+  /** The number of pattern searches (`matches`). */
   readonly searches: number;
-  /** How deep macros such as `exists` stand in one another. */
+  /** The nesting depth of macros such as `exists`. */
   readonly loops: number;
-  /** Names that it reads, those of its own macros too. */
+  /** The names that it reads, including the variables of its own macros. */
   readonly names: ReadonlySet<string>;
   readonly evaluate: (values: Values) => Outcome;
 }
@@ -22,17 +22,17 @@ export type ReadExpression =
   | { readonly kind: "expression"; readonly expression: Expression }
   | { readonly kind: "bad"; readonly says: string };
 
-/** What nobody can read at a glance is several rules. They bound the time that reading takes, too. */
+/** An expression too long to read at a glance should be several rules. The limits also bound parsing time. */
 export const longestExpression = 500;
 const mostNodes = 300;
 const deepest = 40;
 const mostLoops = 2;
-/** Parentheses, brackets and braces within one another: the parser goes down once for each. */
+/** Maximum nesting of parentheses, brackets and braces. The parser recurses once for each. */
 const deepestNesting = 32;
 
 const known = new Map<string, ReadExpression>();
 
-/** Read once and kept: a policy asks the same expressions at each decision. */
+/** Cached, because a policy evaluates the same expressions for every decision. */
 export function readExpression(text: string): ReadExpression {
   const kept = known.get(text);
   if (kept !== undefined) return kept;
@@ -64,8 +64,8 @@ function readAnew(text: string): ReadExpression {
 }
 
 /**
- * `has()` of a field that is not known would say no, and set free whom the field restricts: it is asked as `x.f == x.f`, which
- * fails without the field. Only of maps, whose keys others choose, it says whether there is one.
+ * `has()` on an unknown field would be false and lift the restriction. So it is rewritten to `x.f == x.f`, which fails
+ * without the field. Only on maps, whose keys others choose, does `has()` test for the key.
  */
 function withKnownFields(expr: Expr): Expr {
   const { exprKind } = expr;
@@ -87,7 +87,7 @@ function isMap(operand: Expr | undefined): boolean {
   return operand?.exprKind.case === "selectExpr" && operand.exprKind.value.field === "labels";
 }
 
-/** Of an expression that names nothing: what it gives always. */
+/** Evaluates an expression that reads no variables. */
 export function evaluateAlone(expr: Expr): Outcome {
   return outcomeOf(() => plan(environment, expr)({}));
 }
@@ -156,7 +156,7 @@ function measure(expr: Expr): Size {
   };
 }
 
-/** The expressions that one is made of. */
+/** The direct subexpressions. */
 export function partsOf({ exprKind }: Expr): readonly Expr[] {
   switch (exprKind.case) {
     case "selectExpr":
@@ -182,7 +182,7 @@ function given(...parts: readonly (Expr | undefined)[]): readonly Expr[] {
   return parts.filter((part) => part !== undefined);
 }
 
-/** The same expression made of other parts. */
+/** Returns the expression with each subexpression mapped. */
 function withParts(expr: Expr, made: (part: Expr) => Expr): Expr {
   const { exprKind } = expr;
   const each = (part: Expr | undefined): { readonly of?: Expr } => (part === undefined ? {} : { of: made(part) });

@@ -1,4 +1,4 @@
-// The operators and functions of conditions, with the types they take: a part of CEL's standard definitions.
+// Type signatures of the CEL operators and functions that conditions may use, a subset of the standard.
 import type { Expr } from "./expression.ts";
 import { type Checking, checkPattern, constantTexts, valueType } from "./type-context.ts";
 import { bool, type CelType, fitTogether, int, listOf, open, text, typeWords } from "./types.ts";
@@ -12,7 +12,7 @@ interface Taken {
   readonly checking: Checking;
 }
 
-/** What takes fixed kinds: each list is one way to call it. The target of a method is its first. */
+/** Functions with fixed argument kinds. Each list is one overload; a method's target is its first argument. */
 const simple: Readonly<Record<string, { readonly takes: readonly (readonly Kind[])[]; readonly gives: CelType }>> =
   Object.assign(Object.create(null) as Record<string, never>, {
     "_&&_": { takes: [["bool", "bool"]], gives: bool },
@@ -47,7 +47,7 @@ const others: Readonly<Record<string, (taken: Taken) => CelType>> = Object.assig
   { "_==_": compared, "_!=_": compared, "@in": contained, "_[_]": picked, "_+_": added, "_?_:_": chosen },
 );
 
-/** For people: without the signs of the parser. */
+/** Function names to show to people, without the parser's operator symbols. */
 const names = [...Object.keys(simple), ...Object.keys(others)].filter((name) => /^[a-zA-Z]+$/.test(name));
 
 export function callType(

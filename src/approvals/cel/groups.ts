@@ -1,22 +1,22 @@
-// What an expression looks for of people, so that not to know it is not taken for its not being so.
+// Finds the groups, schedules and subjects that a CEL expression tests, so that unknown is not read as false.
 import { type Expr, partsOf, readExpression } from "./expression.ts";
 import { constantTexts } from "./type-context.ts";
 
-/** By the names that expressions have for them: who asks, and who gains access. */
+/** The CEL variables for people: the requester, and the person who gains access. */
 export const people = ["who", "beneficiary"] as const;
 export type PersonName = (typeof people)[number];
 
-/** null when it may look for any of them: it goes through the list, counts it, or cannot be read. */
+/** Returns null if it may test any group: it iterates over the list, counts it, or cannot be parsed. */
 export function groupsAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
   return askedOf({ whose, field: "groups" }, text);
 }
 
-/** The same of the schedules that somebody is on shift of. */
+/** The same for on-call schedules. */
 export function schedulesAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
   return askedOf({ whose, field: "onCall" }, text);
 }
 
-/** Whether it takes somebody's subject for more than being there or not: compared with anything but the empty text. */
+/** Whether it uses the subject's value: anything but a comparison with the empty string. */
 export function looksAtSubject(text: string, whose: PersonName = "who"): boolean {
   const read = readExpression(text);
   return read.kind === "bad" || looksAt(whose, read.expression.root);

@@ -1,23 +1,23 @@
-// When an expression over `now` may change its answer, whatever else it is about.
+// Finds the times at which a CEL expression that reads `now` may change its result.
 import type { Condition } from "../../core/policy/match.ts";
 import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
 import { nowValue } from "./environment.ts";
 import { type Expr, type Expression, type Outcome, partsOf, readExpression } from "./expression.ts";
 
-/** Evaluations of one search; one takes about a tenth of a millisecond. */
+/** Maximum evaluations in one search. One takes about a tenth of a millisecond. */
 const mostAsked = 4_000;
 
 type Field = "date" | "weekday" | "hour" | "minute";
 
-/** false where it surely does not hold at that moment; with no more known than the time, a yes is a maybe. */
+/** Returns false only if it is certainly false at that time. Only the time is known, so true means maybe. */
 export function mayHold({ expression, zone }: Condition, at: number): boolean {
   const read = readExpression(expression);
   return read.kind === "bad" || read.expression.evaluate({ now: nowValue(at, zone) }) !== false;
 }
 
 /**
- * Days are looked at first, without their hours: where the answer is the same all day, no hour of it is asked. The same of hours and
- * minutes.
+ * Evaluates each day without its hours first, and skips the hours if the result is the same all day. Hours and minutes
+ * work the same way.
  */
 export function turnsOf({ expression: text, zone }: Condition, span: Span): readonly number[] {
   const read = readExpression(text);
@@ -43,7 +43,7 @@ interface Asking {
   left: number;
 }
 
-/** Whether the answer is known without these fields. Who asks too much is not answered. */
+/** Whether the result is known without these fields. Returns true once the evaluation budget is spent. */
 function isSettled(asking: Asking, at: number, without: readonly Field[]): boolean {
   if (asking.left === 0) return true;
   asking.left -= 1;

@@ -1,4 +1,4 @@
-// Is an expression right before anything is known? Names, fields, types and words are checked when the policy is loaded.
+// Checks the names, fields, types and literals of a CEL expression when the policy is loaded.
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
 import { type AskedWord, type Checking, type TypeProblem, valueType } from "./type-context.ts";
@@ -9,7 +9,7 @@ export interface TypeChecked {
   readonly asked: readonly AskedWord[];
 }
 
-/** The library checks no types: an expression it would only refuse while somebody waits is refused here. */
+/** The CEL library checks no types. This rejects at load what would otherwise fail during a request. */
 export function typeCheck(root: Expr): TypeChecked {
   const problems: TypeProblem[] = [];
   const asked: AskedWord[] = [];

@@ -9,7 +9,7 @@ export interface TypeProblem {
   readonly known?: readonly string[];
 }
 
-/** A word that an expression compares with something out of a known list. */
+/** A literal that an expression compares with a value from a known list. */
 export interface AskedWord {
   readonly domain: Domain;
   readonly word: string;
@@ -22,7 +22,7 @@ export interface Checking {
   readonly ask: (asked: AskedWord) => void;
 }
 
-/** Of a map: only the arguments have names that are known, and some of them values that are. */
+/** The type of a map's value. Only `args` has known keys, and some of them have known values. */
 export function valueType({ exprKind }: Expr, key: string, { ask }: Checking): CelType {
   if (exprKind.case !== "identExpr" || exprKind.value.name !== "args") return text;
   ask({ domain: "argument", word: key, isTyped: true });
@@ -30,14 +30,14 @@ export function valueType({ exprKind }: Expr, key: string, { ask }: Checking): C
   return domain === undefined ? text : typed(domain);
 }
 
-/** The texts that an expression is, written out: a word, or a list of words. */
+/** The string literals of an expression that is a string or a list of strings. */
 export function constantTexts({ exprKind }: Expr): readonly string[] {
   if (exprKind.case === "listExpr") return exprKind.value.elements.flatMap(constantTexts);
   if (exprKind.case !== "constExpr" || exprKind.value.constantKind.case !== "stringValue") return [];
   return [exprKind.value.constantKind.value];
 }
 
-/** A pattern must be written out, so that it is read at load and not while somebody waits. */
+/** A pattern must be a literal, so that it is compiled at load and not during a request. */
 export function checkPattern(pattern: Expr | undefined, { problem }: Checking): void {
   const [text] = pattern?.exprKind.case === "constExpr" ? constantTexts(pattern) : [];
   if (text === undefined) problem("the pattern of matches must be written out as a text");

@@ -1,6 +1,6 @@
-// The types of conditions: what an expression may name, and what each name holds.
+// Declares the variables that CEL conditions may use, and their types.
 
-/** Texts out of a known list: a comparison with a word that is not in it is a mistake. */
+/** A kind of string with a known list of values. A comparison with any other value is a mistake. */
 export type Domain =
   | "verb"
   | "action"
@@ -19,7 +19,7 @@ export type Domain =
   | "kind"
   | "role";
 
-/** Arguments whose values are out of a known list. */
+/** Arguments whose values come from a known list. */
 export const argumentDomains: Readonly<Record<string, Domain>> = Object.assign(
   Object.create(null) as Record<string, Domain>,
   { role: "role", as: "credential", cluster: "cluster", schedule: "schedule", calendar: "calendar" } as const,
@@ -31,10 +31,10 @@ export type CelType =
   /** `isTyped`: an argument, which holds whatever somebody typed. */
   | { readonly kind: "text"; readonly domain?: Domain; readonly isTyped?: true }
   | { readonly kind: "list"; readonly of: CelType }
-  /** Of texts by texts. */
+  /** From strings to strings. */
   | { readonly kind: "map" }
   | { readonly kind: "object"; readonly fields: Readonly<Record<string, CelType>> }
-  /** Of an empty list's elements, and of what is wrong already: fits everywhere. */
+  /** The type of an empty list's elements, and of an expression that already has an error. It fits any type. */
   | { readonly kind: "open" };
 
 export const bool: CelType = { kind: "bool" };

@@ -1,4 +1,4 @@
-// The days of calendars as windows of moments: what touches or overlaps is one window, the soonest first.
+// Turns calendar days into time windows, soonest first. Windows that touch or overlap are merged.
 import type { Calendar } from "../../core/policy/policy.ts";
 import { momentIn } from "../../core/time/zone.ts";
 
@@ -9,7 +9,7 @@ export interface TimeWindow {
 
 const dayMinutes = 1_440;
 
-/** Those that are not over at that moment. */
+/** Returns the windows that have not ended at `now`. */
 export function windowsOf(calendars: readonly Calendar[], now: number): readonly TimeWindow[] {
   const all = calendars
     .flatMap(({ zone, days }) => days.map((run) => windowIn(zone, run)))

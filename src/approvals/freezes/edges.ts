@@ -1,4 +1,5 @@
-// Moments at which a rule or a freeze may begin or end to match: windows, hours, days of calendars, expressions over `now`.
+// Lists the times at which a rule or a freeze may start or stop matching.
+// They come from windows, hours, calendar days and expressions that read `now`.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
@@ -10,7 +11,7 @@ export interface Edge {
   readonly zone: string;
 }
 
-/** In no order, and some of them twice. */
+/** Unordered, and may hold duplicates. */
 export function edgesOf(match: Match, span: Span): readonly Edge[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [], if: condition } = match;
   return [

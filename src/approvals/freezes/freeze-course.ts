@@ -1,4 +1,4 @@
-// When a freeze can stop something: its window, and what its rule asks of the time. For telling people, never for deciding.
+// Computes when a freeze can block changes, from its window and its time conditions. For display only.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
@@ -9,7 +9,7 @@ import { edgesOf, edgesOfWindow } from "./edges.ts";
 import { isInForce } from "./freeze.ts";
 import { type Times, timesOf } from "./freeze-times.ts";
 
-/** Most turns are near; the furthest is that of a freeze that comes once a year. */
+/** Search ranges in days. Most changes are near; the longest range covers a yearly freeze. */
 const spans = [9, 40, 400] as const;
 
 export function courseOf(freeze: Freeze, now: number): Times {
@@ -20,19 +20,19 @@ export function courseOf(freeze: Freeze, now: number): Times {
   return { inForce, begins, ends: from === null ? null : turn(freeze, from, false) };
 }
 
-/** Whether its window alone says when it holds. */
+/** Whether the match has time conditions. If not, the window alone says when the freeze holds. */
 export function asksForTime({ if: condition, ...match }: Match): boolean {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
   return condition !== undefined || [hours, outside, calendars, outsideCalendars].some((each) => each.length > 0);
 }
 
-/** Whether there may be something that it stops at that moment. */
+/** Whether the freeze may block anything at that time. */
 function mayStop({ match, window }: Freeze, at: number): boolean {
   if (!isInForce(window, at) || together(timeConditions(match, at)) === "no") return false;
   return match.if === undefined || mayHold(match.if, at);
 }
 
-/** The first moment after one at which it begins (`to`), or ends, to stop something; null where none is near. */
+/** The first time after `after` at which it starts (`to`) or stops blocking; null if there is none in range. */
 function turn(freeze: Freeze, after: number, to: boolean): number | null {
   for (const days of spans) {
     const span = { from: after, days };

@@ -1,4 +1,4 @@
-// When a freeze begins and ends next: for telling people, never for deciding.
+// Computes when a freeze window next begins and ends. For display only, never for deciding.
 import type { Freeze } from "../../core/policy/policy.ts";
 import { type TimeWindow, windowsOf } from "./calendar-windows.ts";
 import { isInForce, turnOf } from "./freeze.ts";
@@ -10,15 +10,15 @@ export interface Times {
   readonly ends: number | null;
 }
 
-/** How many of a calendar's next windows people are told. */
+/** How many upcoming windows of a calendar are shown. */
 const told = 4;
 
-/** Of one of calendars, its windows, the one in force included; none of others, whose times say it all. */
+/** The next windows of a calendar freeze, including the current one. Empty for other kinds of freeze. */
 export function windowsToCome(window: Freeze["window"], now: number): readonly TimeWindow[] {
   return window.kind === "calendars" ? windowsOf(window.calendars, now).slice(0, told) : [];
 }
 
-/** Whose clock its times are told by: null where calendars of several zones meet, or it has none of its own. */
+/** The time zone to show its times in; null if it has none, or its calendars have several. */
 export function zoneOf(window: Freeze["window"]): string | null {
   if (window.kind === "between") return null;
   if (window.kind === "weekly") return window.zone;

@@ -1,11 +1,12 @@
-// Is a window in force now, and when does that change? Evaluated when a change is asked for and again when it is executed.
+// Checks whether a freeze window, weekly hours or a calendar is in force, and when that changes.
+// Evaluated when a change is requested and again when it is executed.
 import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
 import { passedAt, reachedAt, zonedAt } from "../../core/time/zone.ts";
 
 const minuteMs = 60_000;
 const dayMs = 24 * 60 * minuteMs;
 
-/** From the first moment on, until before the last one. */
+/** The start is inclusive and the end exclusive. */
 export function isInForce(window: Freeze["window"], now: number): boolean {
   switch (window.kind) {
     case "between":
@@ -32,7 +33,7 @@ export function turnOf(hours: WeeklyWindow, now: number): Turn {
   const next = spansOf(hours, { from: now, days: daysAhead }).find(({ until }) => until > now);
   if (next === undefined) return { isWithin: false, at: null };
   if (next.from > now) return { isWithin: false, at: next.from };
-  // Who is within for a whole week is so always.
+  // Hours that cover a whole week never end.
   return { isWithin: true, at: next.until > now + 8 * dayMs ? null : next.until };
 }
 
@@ -46,9 +47,9 @@ export interface Open {
 }
 
 /**
- * Weekly hours as moments, in order, those that touch as one: all that begin or end within so many days. Each lasts from the first
- * to the last moment at which the clocks show a time within it, so that a night in which they go back has no gap. Hours that end
- * before they begin go past midnight.
+ * Turns weekly hours into sorted time ranges: all that begin or end within `days`, merged where they touch. Each lasts
+ * from the first to the last moment at which the clocks show a time within it, so a night in which the clocks go back
+ * has no gap. Hours that end before they begin go past midnight.
  */
 export function spansOf(hours: WeeklyWindow, of: { readonly from: number; readonly days: number }): readonly Open[] {
   const { zone, fromMinute, untilMinute } = hours;
@@ -68,7 +69,7 @@ export function spansOf(hours: WeeklyWindow, of: { readonly from: number; readon
   return spans;
 }
 
-/** Dates are written so that their order is that of their texts. */
+/** ISO dates sort correctly as strings. */
 export function isOnCalendar({ zone, days }: Calendar, now: number): boolean {
   const { date } = localTime(now, zone);
   return days.some(({ from, until }) => from <= date && date <= until);
@@ -79,7 +80,7 @@ export interface LocalTime {
   readonly date: string;
   /** ISO weekday: Monday is 1. */
   readonly day: number;
-  /** Since local midnight, by the clock on the wall. */
+  /** Wall-clock minutes since local midnight. */
   readonly minute: number;
 }
 

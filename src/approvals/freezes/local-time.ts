@@ -1,4 +1,4 @@
-// Moments by the clock on the wall: when hours and days begin and end, in their zone.
+// Converts wall-clock hours and calendar days in a time zone to timestamps.
 import type { Calendar, WeeklyWindow } from "../../core/policy/policy.ts";
 import { reachedAt } from "../../core/time/zone.ts";
 import { localTime, spansOf } from "./freeze.ts";

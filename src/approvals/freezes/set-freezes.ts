@@ -1,4 +1,4 @@
-// Freezes that people set, as the policy's own: decided by the same code, beside those of the configuration.
+// Adds the freezes that people set to the policy, so the same code decides them and the configured ones.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
@@ -22,14 +22,14 @@ export function asFreeze({ name, scope, from, until, reason, by, window }: SetFr
   };
 }
 
-/** The policy with them in it, under its own digest: a freeze of an hour is no change of the policy. */
+/** Keeps the policy's digest: a temporary freeze is not a policy change. */
 export function withFreezes(policy: Policy, set: readonly SetFreeze[]): Policy {
   return set.length === 0 ? policy : { ...policy, freezes: [...policy.freezes, ...set.map(asFreeze)] };
 }
 
-/** The first freeze that stops this question now; a dry run is asked about as if it were meant. */
+/** The first freeze that blocks this question now. A dry run is treated as a real change. */
 export function frozenBy(policy: Policy, question: Question): Freeze | null {
-  // The steps of a schedule meet the freezes of their own time.
+  // Scheduled steps are checked against the freezes in force when they run.
   const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
   const all = partsOf(policy, { ...question, steps, dryRun: false });
   return policy.freezes.find((freeze) => all.some((one) => freezes(freeze, one))) ?? null;

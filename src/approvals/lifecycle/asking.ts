@@ -1,4 +1,5 @@
-// Asking people, ring by ring: nobody twice in one ring, nobody while somebody already looks.
+// Lifecycle step that notifies approvers, one escalation level at a time.
+// Nobody is notified twice at one level, and a level is postponed while somebody is looking.
 
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -10,7 +11,7 @@ import { detailsOf } from "./words.ts";
 
 type RingEvent = Extract<LifeEvent, { kind: "ring" }>;
 
-/** The same ring again asks nobody. Whoever is handed in can help now: that is looked up right before. */
+/** Repeating a level notifies nobody. The caller has just checked that the given people can approve. */
 export function ring(request: Request, event: RingEvent, { now }: LifeContext): Stepped | Refusal {
   const rung = request.asked?.rung ?? 0;
   if (request.state !== "pending" || request.version !== event.version)
@@ -22,7 +23,7 @@ export function ring(request: Request, event: RingEvent, { now }: LifeContext): 
     if (waits !== null) return waits;
   }
   const asked = [...event.mentioned, ...event.named];
-  // Of an empty ring nothing is kept: the record of a request that waits for nobody new stays as it is.
+  // A level that notifies nobody is not stored, so the request stays unchanged.
   if (asked.length === 0 && event.ring !== 3)
     return refuse("already-so", `Nobody new can approve ${request.id} now.`, detailsOf(request));
   const { ring: which, mentioned, named, why } = event;
@@ -40,7 +41,7 @@ export function ring(request: Request, event: RingEvent, { now }: LifeContext): 
   };
 }
 
-/** Once a ring: somebody who only says so can't keep the others from being asked. */
+/** Postpones each level only once, so saying "I'm looking" can't keep the others from being notified. */
 function whileLooking(request: Request, due: Ring, now: number): Stepped | Refusal | null {
   const putOff = request.asked?.putOff;
   if (putOff?.ring === due) {

@@ -1,4 +1,4 @@
-// Audit events about a request, filled in from its record.
+// Builds audit events about a request, filled in from the stored request.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { type Person, refOf } from "../../core/person.ts";
@@ -26,7 +26,7 @@ export function audit(code: AuditCode, request: Request, draft: Draft = {}): Eff
   return { kind: "audit", event };
 }
 
-/** For the record of an approval: auditors count it as an exception. */
+/** Audit details of an approval that an incident relaxed. Auditors count it as an exception. */
 export function relaxedIn({ powers }: Request): JsonObject {
   return powers?.isUsed === true ? { relaxedIn: powers.incident } : {};
 }

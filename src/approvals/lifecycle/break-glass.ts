@@ -1,4 +1,4 @@
-// Break-glass in the life of a request: from waiting to approved without its missing votes, for exactly what was shown.
+// Lifecycle step for break-glass: approves exactly the plan that was shown, without its missing votes.
 
 import { refOf } from "../../core/person.ts";
 import type { BrokenGlass } from "../../core/records/break-glass.ts";
@@ -14,7 +14,7 @@ import { againWords, detailsOf } from "./words.ts";
 
 type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
 
-/** Whether this person may is decided before; here is held what no permission can give: another plan, or one that was denied. */
+/** The caller checks the person's permission. This refuses what no permission allows: a changed or denied plan. */
 export function breakGlass(request: Request, event: Of<"break-glass">, context: LifeContext): Stepped | Refusal {
   const refusal = notBreakable(request, event, context);
   if (refusal !== null) return refusal;

@@ -1,4 +1,4 @@
-// The course of a request without its votes and its execution: posted, planned anew, out of time, taken back.
+// Lifecycle steps of a request other than votes and execution: posted, replanned, expired, cancelled.
 
 import { isHuman } from "../../core/person.ts";
 import { agentWords } from "../../core/records/agent.ts";
@@ -28,7 +28,7 @@ export function posted(request: Request, { cardTs }: Of<"posted">, context: Life
   return { ...stepped, effects: [...stepped.effects, ...ringJobs(stepped.request, context.now)] };
 }
 
-/** Votes stand: the same version is shown whole again, by another message. */
+/** Votes stay valid: another message shows the same version in full. */
 export function reposted(request: Request, { cardTs }: Of<"reposted">): Stepped | Refusal {
   if (request.postedAt === null)
     return refuse("request-not-posted", `The card of ${request.id} is not posted yet.`, detailsOf(request));
@@ -38,7 +38,7 @@ export function reposted(request: Request, { cardTs }: Of<"reposted">): Stepped 
   return { request: next, effects: [audit("request.posted", next, { details: { ts: cardTs, reposted: true } })] };
 }
 
-/** Another meaning voids every vote, needs no less than before, and is voted on only when it is posted. */
+/** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
 export function replanned(request: Request, event: Of<"replanned">, { now }: LifeContext): Stepped | Refusal {
   if (request.execution !== null)
     return refuse("execution-started", `${request.id} is already running, so its plan is fixed.`, detailsOf(request));
@@ -82,7 +82,7 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
 
 export const changedBeforeStart = "the objects changed before it started; ask again";
 
-/** What needs no approval has nobody to look at what changed, so the asker must ask again. */
+/** A request without approvals has nobody to review the change, so the requester must ask again. */
 function changedUnseen(request: Request, event: Of<"replanned">, now: number): Stepped {
   const says = changedBeforeStart;
   const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says };
@@ -108,7 +108,7 @@ export function tick(request: Request, { now }: LifeContext): Stepped | Refusal 
   return refuse("already-so", `Nothing is due for ${request.id}.`, detailsOf(request));
 }
 
-/** An approval is short-lived: not started in time, it is asked again as long as the request lives. */
+/** Approvals are short-lived. If the request does not start in time, it needs them again, until it expires. */
 function startedTooLate(request: Request, now: number): Stepped {
   const { requirement } = request;
   if (requirement === null || now >= request.expiresAt) return expired(request, now, "it did not start in time");
@@ -152,7 +152,7 @@ function expired(request: Request, now: number, why: string): Stepped {
   };
 }
 
-/** Before the start it is taken back; while its result is watched, the watching ends. */
+/** Before the start, cancels the request. While its result is being watched, ends the watch. */
 export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifeContext): Stepped | Refusal {
   const { requirement } = request;
   const isApprover = requirement !== null && mayStop(requirement, by.groups);
@@ -168,7 +168,7 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
       `${request.id} can't be cancelled any more: its changes are being written.`,
       "When it is done, press “Plan the undo” on its card.",
     );
-  // Its run would take that for a failure, and undo beside a Job that goes on.
+  // Its run would treat that as a failure, and undo while a Job is still running.
   if (request.under?.run !== undefined && request.state === "verifying")
     return refuse(
       "execution-started",
@@ -202,7 +202,7 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
   };
 }
 
-/** By the run whose step it is. What is being written ends first. */
+/** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
 export function calledOff(request: Request, { says }: Of<"called-off">, { now }: LifeContext): Stepped | Refusal {
   if (request.state === "executing")
     return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
@@ -246,7 +246,7 @@ export function voidedEffects(request: Request, voided: readonly Vote[], why: st
   return [audit("vote.voided", request, { details: { votes: voided.map((vote) => vote.voter.userId), why } })];
 }
 
-/** The asker, and whom it is for, hear of it as the voters do. */
+/** Notifies the requester and the beneficiary, in addition to the voters. */
 function tellNarrowed(request: Request, title: string, by: string): Effect {
   const { requester, beneficiary } = request;
   const isOther = beneficiary !== undefined && beneficiary.human !== requester.human;

@@ -1,4 +1,4 @@
-// What can happen to a request, and what follows from it, as data.
+// Types for the events in a request's lifecycle and for the effects that follow from them.
 
 import type { GroupName, HumanId, Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
@@ -11,7 +11,7 @@ import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 
-/** A vote as it arrives: everything is held against the record, nothing is believed. */
+/** An incoming vote. Nothing in it is trusted: every field is checked against the stored request. */
 export interface VoteCast {
   readonly by: Person;
   readonly choice: "approve" | "deny";
@@ -20,39 +20,39 @@ export interface VoteCast {
   readonly version: number;
   readonly digest: Digest;
   readonly nonce: Nonce;
-  /** A fresh sign-in that was made for exactly this vote; whoever hands it in has verified it and used it up. */
+  /** A fresh sign-in made for exactly this vote. The caller has verified and consumed it. */
   readonly stepUp?: StepUpProof;
 }
 
-/** Holds an execution: a process by name and the number of its claim. */
+/** The holder of an execution: the process's name and the fencing number of its claim. */
 export interface Holder {
   readonly runner: string;
   readonly fence: number;
 }
 
 export type LifeEvent =
-  /** Its run was stopped, or its time is over. */
+  /** Its runbook run was stopped, or its time ran out. */
   | { readonly kind: "called-off"; readonly says: string }
-  /** The card stands complete where people vote. */
+  /** The complete card is posted where people vote. */
   | { readonly kind: "posted"; readonly cardTs: string }
-  /** The card was gone and stands again elsewhere: votes are opened from there now. */
+  /** The card was gone and is posted again elsewhere. Votes are opened from the new card. */
   | { readonly kind: "reposted"; readonly cardTs: string }
   | ({ readonly kind: "vote" } & VoteCast)
   | { readonly kind: "withdraw"; readonly by: Person }
   /** The incident that relaxed it may have changed. */
   | { readonly kind: "decided-again"; readonly decision: Decision }
-  /** Time has passed: expiry, a start that is too late, a lease that ran out. */
+  /** Time has passed: the request, its start deadline or its lease may have expired. */
   | { readonly kind: "tick" }
-  /** The policy has no more the groups whose approval it waits for. */
+  /** The groups whose approval it waits for are gone from the policy. */
   | { readonly kind: "groups-lost"; readonly says: string }
-  /** It is time to ask people: these, who can help now. */
+  /** It is time to notify these people, who can approve now. */
   | ({ readonly kind: "ring"; readonly version: number } & Ringing)
-  /** Somebody says that they are looking, or are not any more. */
+  /** Somebody says that they started, or stopped, reviewing the request. */
   | { readonly kind: "look"; readonly by: Person }
   | { readonly kind: "look-away"; readonly by: Person }
-  /** Looking lasts a while at most. */
+  /** An "I'm looking" mark timed out. */
   | { readonly kind: "look-over" }
-  /** Observed and decided again with another digest; a new nonce goes with the new version. */
+  /** Planned and decided again, with a different digest. The new version gets a new nonce. */
   | {
       readonly kind: "replanned";
       readonly plan: Plan;
@@ -62,10 +62,10 @@ export type LifeEvent =
       readonly nonce: Nonce;
       /** The lines that changed, for those who voted. */
       readonly changed: readonly string[];
-      /** Somebody let it be less than was asked for: what is asked for from now on, and who did. */
+      /** Set if somebody reduced the request: the new invocation, and who did it. */
       readonly narrowed?: { readonly invocation: Invocation; readonly by: Person };
     }
-  /** It runs without its missing approvals: typed in by somebody who may, for exactly this version and digest. */
+  /** A permitted person lets exactly this version and digest run without its missing approvals. */
   | {
       readonly kind: "break-glass";
       readonly by: Person;
@@ -75,16 +75,19 @@ export type LifeEvent =
       readonly startWithinMs: number;
       readonly throughFreezes: boolean;
     }
-  /** A runner takes it: the digest as just decided again, the policy's decision as of now. */
+  /** A runner claims it, with the freshly computed digest and the policy's current decision. */
   | {
       readonly kind: "claim";
       readonly runner: string;
       readonly leaseMs: number;
       readonly digest: Digest;
       readonly decision: Decision;
-      /** Drift without a change of meaning, for the record. */
+      /** Drift that does not change the meaning, for the audit log. */
       readonly drift: readonly string[];
-      /** For a request under break-glass: why whoever used it may no longer, or null while they may. Absent: it does not count. */
+      /**
+       * Under break-glass: why its user has lost that right, or null if they still have it. If absent, break-glass does
+       * not count.
+       */
       readonly glass?: Refusal | null;
       readonly as?: Person;
     }
@@ -94,7 +97,7 @@ export type LifeEvent =
   | { readonly kind: "abandoned"; readonly says: string }
   /** The goal of the plan with this digest is reached: it ends, and nothing was written. */
   | { readonly kind: "already-done"; readonly by: RequestId | null; readonly digest: Digest }
-  /** `says`: what it waits for, where that is to be seen on the card. */
+  /** `says`: what it waits for, if the card should show that. */
   | ({ readonly kind: "heartbeat"; readonly leaseMs: number; readonly says?: string } & Holder)
   | ({ readonly kind: "step-recorded"; readonly step: StepRecord } & Holder)
   | ({ readonly kind: "written-all" } & Holder)
@@ -106,47 +109,47 @@ export type LifeEvent =
   | { readonly kind: "cancel"; readonly by: Person; readonly reason: string | null }
   /** A later request ends the watching of this one's result. */
   | { readonly kind: "supersede"; readonly verb: string; readonly request: RequestId }
-  /** Whoever held it is gone for certain, and this one has come in its place: nobody waits for the end of its lease. */
+  /** The holder is known to be dead and this runner replaces it, without waiting for the lease to expire. */
   | { readonly kind: "orphaned"; readonly runner: string }
-  /** Its holder stops, and will do nothing more: whoever is there goes on at once. */
+  /** The holder is stopping and will do nothing more, so another runner may continue at once. */
   | ({ readonly kind: "handed-over" } & Holder)
-  /** A runner takes over what another left behind, to look at the world. */
+  /** A runner takes over an interrupted execution, to check what was done. */
   | { readonly kind: "recovered"; readonly runner: string; readonly leaseMs: number };
 
-/** Whom a ring reaches. */
+/** The people whom an escalation level notifies. */
 export interface Ringing {
-  /** `turn`: a stage has opened, and it is these people's turn. */
+  /** `turn`: a new stage has opened, and these people can approve it. */
   readonly ring: Ring | "turn";
-  /** Their phones ring. */
+  /** Mentioned, so their phones ring. */
   readonly mentioned: readonly PersonRef[];
-  /** Told without another ring of their phones: they were rung a moment ago, and their digest shows it. */
+  /** Named without a mention: they were pinged a moment ago, and their digest shows the request. */
   readonly named: readonly PersonRef[];
-  /** `unknown`: who is on shift could not be known, so everybody who can is asked. */
+  /** `unknown`: the on-call schedule could not be read, so everybody who can approve is notified. */
   readonly why: "on-shift" | "can" | "unknown" | "escalation";
 }
 
-/** Who somebody is now, not when they voted. */
+/** A person's eligibility now, not at the time of their vote. */
 export interface Standing {
   /** Still a full member of the workspace. */
   readonly active: boolean;
   readonly groups: readonly GroupName[];
-  /** Those of `groups` that are known too weakly for the top tiers. */
+  /** The unverified ones among `groups`. They do not count for rules that require sign-in. */
   readonly weakGroups: readonly GroupName[];
-  /** Not in `groups`: known only by a sign-in that is too old. By these one may still deny, and nothing else. */
+  /** Expired groups, from a sign-in that is too old. They are not in `groups`, and count only for denying. */
   readonly lapsedGroups?: readonly GroupName[];
   readonly assurance: Assurance;
-  /** When the company's sign-in last spoke of the person; null when it never did. */
+  /** When the identity provider last confirmed the person; null if it never did. */
   readonly heardAt: number | null;
-  /** Every id of the same human, the one that they have now among them; absent where there is but one (`Person.alsoKnownAs`). */
+  /** All ids of the same human, including the current one. Absent if there is only one (`Person.alsoKnownAs`). */
   readonly alsoKnownAs?: readonly HumanId[];
-  /** Groups that others lent them, as those are in them now. */
+  /** Groups delegated to the person, by the delegators' current membership. */
   readonly lent?: readonly Loan[];
 }
 
 export function standingOf(person: Person): Standing {
   const { groups, weakGroups = [], lapsedGroups, assurance, link, alsoKnownAs, lent } = person;
   return {
-    // An account of the configuration reads, and decides nothing.
+    // A configured service account can read, but never vote.
     active: person.runsAs === undefined,
     groups,
     weakGroups,
@@ -160,11 +163,11 @@ export function standingOf(person: Person): Standing {
 
 export interface LifeContext {
   readonly now: number;
-  /** Of everybody who has voted and of who votes now; whoever is missing here does not count (fail closed). */
+  /** The eligibility of all past voters and the current one. A voter missing here does not count (fail closed). */
   readonly standings: ReadonlyMap<HumanId, Standing>;
   /** The kill switch. */
   readonly halted: boolean;
-  /** Which one, where it holds. Absent: that of all changes. */
+  /** Which halt is in force, if `halted`. Absent: the halt of all changes. */
   readonly halt?: HaltSetting;
 }
 
@@ -172,7 +175,7 @@ export type Effect =
   | { readonly kind: "audit"; readonly event: AuditEvent }
   /** The same id twice is one job. */
   | { readonly kind: "schedule"; readonly job: JobKind; readonly id: string; readonly dueAt: number }
-  /** The card is rendered again from the record. */
+  /** The card is rendered again from the stored request. */
   | { readonly kind: "card" }
   | ({ readonly kind: "ask" } & Ringing)
   | { readonly kind: "tell"; readonly whom: readonly PersonRef[]; readonly says: string }

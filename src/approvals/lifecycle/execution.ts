@@ -1,4 +1,4 @@
-// The execution of a request: claimed once, written under a fence, ended with what is known.
+// Lifecycle steps that execute a request: claim it once, record writes under a fence, and store the outcome.
 
 import type { Powers } from "../../core/records/incident-powers.ts";
 import { changesOnlySettings, procedureIn } from "../../core/records/plan.ts";
@@ -77,13 +77,13 @@ function notClaimable(
   return refuse(decision.code, decision.reason, hint);
 }
 
-/** Missing approvals are made up for by break-glass alone, and only while whoever used it still may. */
+/** Only break-glass makes up for missing approvals, and only while its user still has that right. */
 function isOpened(request: Request, event: Of<"claim">): boolean {
   return standingGlass(request) !== null && event.glass === null;
 }
 
 interface Lacking {
-  /** Where its incident no longer relaxes it as before. */
+  /** Set if its incident has stopped relaxing it as before. */
   readonly powers: Powers | null;
   readonly missing: string;
   readonly event: Of<"claim">;
@@ -133,7 +133,7 @@ export function waits(request: Request, { says }: Of<"waits">): Stepped | Refusa
   return { request: { ...request, says, onHold: true }, effects: [{ kind: "card" }] };
 }
 
-/** From approved to failed without a claim: the last look found that it can't be done, and nothing was written. */
+/** From approved to failed without a claim: the final check found that it can't be done, and nothing was written. */
 export function abandoned(request: Request, event: Of<"abandoned">, { now }: LifeContext): Stepped | Refusal {
   if (request.state !== "approved")
     return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, detailsOf(request));
@@ -175,7 +175,7 @@ export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: Lif
   return { request: next, effects: [recoverJob(next, event.fence, leaseUntil), ...card] };
 }
 
-/** An intent needs a living lease and no halt; what has already happened is recorded as long as nobody took over. */
+/** An intent needs a live lease and no halt. A finished write is recorded as long as nobody took over. */
 export function stepRecorded(
   request: Request,
   event: Of<"step-recorded">,
@@ -229,7 +229,7 @@ export function writtenAll(request: Request, event: Of<"written-all">, _context:
   return { request: next, effects: [{ kind: "free-locks" }, { kind: "card" }] };
 }
 
-/** “Done” is only said after the result was read back, so never from executing. */
+/** “Done” requires that the result was read back, so it never follows directly from executing. */
 export function ended(request: Request, event: Of<"ended">, { now }: LifeContext): Stepped | Refusal {
   const held = heldBy(request, event, null);
   if (held.kind === "refusal") return held;
@@ -254,7 +254,7 @@ export function ended(request: Request, event: Of<"ended">, { now }: LifeContext
   return { request: next, effects };
 }
 
-/** A lease is for a holder that may live; of one that is known to be dead it ends now, and is looked up at once. */
+/** Ends the lease of a holder that is known to be dead, and schedules recovery at once. */
 export function orphaned(request: Request, event: Of<"orphaned">, { now }: LifeContext): Stepped | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner === event.runner || now >= execution.leaseUntil)
@@ -263,7 +263,7 @@ export function orphaned(request: Request, event: Of<"orphaned">, { now }: LifeC
   return { request: next, effects: [recoverJob(next, execution.fence, now)] };
 }
 
-/** By the holder itself, when it sends and records nothing more of it: its lease ends now. */
+/** The holder ends its own lease, once it sends and records nothing more for this request. */
 export function handedOver(request: Request, event: Of<"handed-over">, { now }: LifeContext): Stepped | Refusal {
   const held = heldBy(request, event, now);
   if (held.kind === "refusal") return held;
@@ -271,7 +271,7 @@ export function handedOver(request: Request, event: Of<"handed-over">, { now }: 
   return { request: next, effects: [recoverJob(next, event.fence, now)] };
 }
 
-/** Only after the lease ran out; the fence goes up, so the one before can record nothing any more. */
+/** Only after the lease expired. The fence goes up, so the previous holder can record nothing more. */
 export function recovered(request: Request, event: Of<"recovered">, { now }: LifeContext): Stepped | Refusal {
   const { execution } = request;
   if (execution === null || now < execution.leaseUntil)
@@ -299,7 +299,7 @@ function goalsOf(request: Request): string {
   return [...new Set(request.plan.goals.map((goal) => goal.kind))].join(", ");
 }
 
-/** `now` given: the lease must not have run out either. */
+/** If `now` is given, the lease must also be unexpired. */
 function heldBy(request: Request, { runner, fence }: Holder, now: number | null): Held | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner !== runner || execution.fence !== fence)

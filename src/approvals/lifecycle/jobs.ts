@@ -1,10 +1,10 @@
-// Jobs of a request: hints that something is due; the record decides whether it still is.
+// Builds a request's jobs. A job only hints that something is due; the stored request decides whether it is.
 import type { Request } from "../../core/records/request.ts";
 import type { Effect } from "./events.ts";
 
 /**
- * One job each time the approvals are complete: a vote taken back and given again must not be lost with the job that is just
- * ending. That it is one execution all the same is the claim's to see to.
+ * One job each time the approvals are complete, so that a vote withdrawn and cast again is not lost with a job that is
+ * just ending. The claim makes sure that it still executes once.
  */
 export function executeJob(request: Request, dueAt: number): Effect {
   const id = `execute:${request.id}:${request.version}:${request.quorumAt ?? dueAt}`;
@@ -15,7 +15,7 @@ export function expireJob(request: Request, dueAt: number): Effect {
   return { kind: "schedule", job: "expire", id: `expire:${request.id}:${request.version}:${dueAt}`, dueAt };
 }
 
-/** One job per claim: it comes when the lease should be over, and comes again while the lease goes on. */
+/** One job per claim. It runs when the lease should have expired, and again as long as the lease is renewed. */
 export function recoverJob(request: Request, fence: number, dueAt: number): Effect {
   return { kind: "schedule", job: "recover", id: `recover:${request.id}:${request.version}:${fence}`, dueAt };
 }
@@ -24,7 +24,7 @@ export function recoverJob(request: Request, fence: number, dueAt: number): Effe
 export const freeStartWithinMs = 15 * 60_000;
 export const freeExpiresInMs = 2 * 3_600_000;
 
-/** The direct messages of everybody who was asked are brought up to date. */
+/** Updates the direct messages of everybody who was asked to approve. */
 export function digestJob(request: Request, now: number): Effect {
   return { kind: "schedule", job: "digest", id: `digest:${request.id}:${request.revision}`, dueAt: now };
 }

@@ -1,4 +1,4 @@
-// The life of a request: one pure step per event; everything that follows is told as effects.
+// The state machine of a request: one pure step per event, with all side effects returned as data.
 
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -41,7 +41,7 @@ export function step(request: Request, event: LifeEvent, context: LifeContext): 
   return { request: next, effects: [...effects, ...digests(request, next, { effects, now: context.now })] };
 }
 
-/** The direct messages of whoever was asked show how it goes. */
+/** Updates the direct messages of the people who were asked to approve. */
 function digests(
   before: Request,
   next: Request,

@@ -1,4 +1,4 @@
-// "I'm looking": said on the card so that others need not come too. No right follows from it.
+// Lifecycle steps for the card's "I'm looking" mark, which tells other approvers to wait. It grants no rights.
 import { type Person, refOf } from "../../core/person.ts";
 import { isOver, type Looking, type Request, standingVotes } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -7,7 +7,7 @@ import { audit } from "./audit-drafts.ts";
 import type { Effect, LifeContext, LifeEvent, Stepped } from "./events.ts";
 import { detailsOf } from "./words.ts";
 
-/** Whoever has not voted by then is not looking any more. */
+/** The mark expires if the person has not voted within this time. */
 export const lookingMs = 15 * 60_000;
 
 type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
@@ -16,7 +16,7 @@ export function isLooking(request: Request, now: number): boolean {
   return (request.looking ?? []).some((one) => now < one.until);
 }
 
-/** Only somebody whose approval could count now. */
+/** Allowed only for a person whose approval could count now. */
 export function look(request: Request, { by }: Of<"look">, context: LifeContext): Stepped | Refusal {
   const { now } = context;
   if (request.state !== "pending")
@@ -56,7 +56,7 @@ export function lookAway(request: Request, { by }: Of<"look-away">): Stepped | R
   return { request: without(request, [own]), effects: [ended(request, own, "said so", by), { kind: "card" }] };
 }
 
-/** Those whose time is over. */
+/** Removes the marks that have expired. */
 export function lookOver(request: Request, { now }: LifeContext): Stepped | Refusal {
   const over = (request.looking ?? []).filter((one) => now >= one.until);
   if (over.length === 0) return refuse("already-so", `Nobody stopped looking at ${request.id}.`, detailsOf(request));
@@ -66,7 +66,7 @@ export function lookOver(request: Request, { now }: LifeContext): Stepped | Refu
   };
 }
 
-/** What any step leaves of it: who has voted looks no more, and nobody looks at what is over or has changed. */
+/** Runs after every step. Removes the marks of people who voted, and all marks if the request ended or changed. */
 export function settled(before: Request, stepped: Stepped): Stepped {
   const { request } = stepped;
   const looking = request.looking ?? [];

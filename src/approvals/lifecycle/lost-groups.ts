@@ -1,8 +1,8 @@
-// Whether a request waits for groups that the policy no longer has.
+// Finds the groups that a request waits for but that are gone from the policy.
 import type { GroupName } from "../../core/ids.ts";
 import type { Need } from "../../core/policy/policy.ts";
 
-/** The groups without which it can never be approved; none where there is still a way. */
+/** Returns the missing groups that make approval impossible; none if it can still be approved. */
 export function lostGroups(need: Need, known: ReadonlySet<GroupName>): readonly GroupName[] {
   if (need.kind === "votes")
     return need.groups.length === 0 || need.groups.some((group) => known.has(group)) ? [] : need.groups;

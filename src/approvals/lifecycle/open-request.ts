@@ -1,4 +1,4 @@
-// The beginning of a request: its record, checked against what could ever be.
+// Creates a new request, after checking its reason and that its approvals can ever be given.
 
 import { changeView } from "../../changes/view.ts";
 import { accountCannot } from "../../core/account.ts";
@@ -37,7 +37,7 @@ export interface Opening {
   readonly reason: string | null;
   readonly policyDigest: Digest;
   readonly rules: readonly string[];
-  /** What the policy was asked, for the record: another policy can be asked the same. */
+  /** The question that the policy decided. The audit log keeps it, so another policy can be asked the same. */
   readonly question: Question;
   /** null when the policy allows it without approvals. */
   readonly requirement: Requirement | null;
@@ -105,7 +105,7 @@ function record(opening: Opening): Omit<Request, "state" | "reason" | "expiresAt
   };
 }
 
-/** What rules ask for together although no vote could ever be so. */
+/** Refuses if the rules together demand something that no vote can meet. */
 function impossible(requirement: Requirement, now: number): Refusal | null {
   const { hours = [] } = requirement;
   const hint = "The admin of the bot must change one of the matching rules.";
@@ -143,7 +143,7 @@ function unreachable(opening: Opening, requirement: Requirement): Refusal | null
   );
 }
 
-/** As it could be typed again; a manifest stands as its digest in the plan, never as text. */
+/** The command as it could be typed again. A manifest appears only as its digest in the plan, never as text. */
 function commandOf(request: Request): string {
   const args = Object.entries(request.invocation.args).filter(([name]) => name !== "manifest");
   return [

@@ -1,4 +1,4 @@
-// When an approved request may start, and until when: at once, or at its planned start.
+// Computes when an approved request may start, its start deadline, and when a waiting request expires.
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { nextOpening } from "../quorum/hours.ts";
@@ -9,14 +9,14 @@ export function startAt(plan: Pick<Plan, "notBefore">, approvedAt: number): numb
   return Math.max(approvedAt, plan.notBefore ?? approvedAt);
 }
 
-/** An approval that is not used by then is asked for again. */
+/** The start deadline. If the request has not started by then, it needs its approvals again. */
 export function startBefore({ plan, requirement }: Pick<Request, "plan" | "requirement">, approvedAt: number): number {
   return startAt(plan, approvedAt) + (requirement?.startWithinMs ?? freeStartWithinMs);
 }
 
 /**
- * Until when a request waits for approvals: a planned start is never cut off, so it may be approved until it would start too
- * late even if it began at once. With approver hours the time counts from when they next begin, which may be tomorrow.
+ * When a request stops waiting for approvals. With a planned start, it waits at least until that start's deadline. With
+ * approver hours, the time counts from when they next begin, which may be tomorrow.
  */
 export function expiresAt({ plan, requirement }: Pick<Request, "plan" | "requirement">, now: number): number {
   const asksFrom = nextOpening(requirement?.hours ?? [], now) ?? now;

@@ -1,4 +1,4 @@
-// A request whose incident no longer relaxes it needs the usual approvals too. The votes that it has still count.
+// Restores the usual approvals when an incident stops relaxing a request. Its existing votes still count.
 
 import type { Decision } from "../../core/policy/policy.ts";
 import type { Powers } from "../../core/records/incident-powers.ts";

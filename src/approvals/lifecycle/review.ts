@@ -1,11 +1,11 @@
-// The review of a break-glass use: who may say what they think of it, and when it is done.
+// Checks who may review a use of break-glass, and records verdicts until the review is complete.
 
 import { isHuman, refOf } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
-/** Pure. Done with the verdict that makes them enough; one “not-ok” among them and the whole is not ok. */
+/** Pure. The review ends when it has enough verdicts. One “not-ok” makes the whole review not ok. */
 export function reviewed(review: Review, given: GivenVerdict, now: number): Review | Refusal {
   const refusal = mayReview(review, given);
   if (refusal !== null) return refusal;
@@ -48,7 +48,7 @@ export function reviewers({ rule }: Pick<Review, "rule">): string {
     : `${rule.group} or ${rule.escalateTo}`;
 }
 
-/** Why the next use must wait: the oldest of this person's uses that nobody has looked at, or null. */
+/** Refuses a further use while the person has an overdue review, or too many open ones; else null. */
 export function unreviewed(open: readonly Review[], openUses: number, now: number): Refusal | null {
   const overdue = open.find((review) => now >= review.dueAt);
   const first = overdue ?? (open.length >= openUses ? open[0] : undefined);

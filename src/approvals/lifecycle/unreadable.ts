@@ -1,10 +1,10 @@
-// A request whose secret values don't open with the store's key: what of its life still goes on, and what is said of it.
+// Refuses the lifecycle events that are unsafe for a request whose secret values can't be decrypted.
 
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { LifeEvent } from "./events.ts";
 
-/** These would have somebody approve, or the bot do, what nobody can read. */
+/** These events would let a person approve, or the bot do, something that nobody can read. */
 const needsReading: ReadonlySet<LifeEvent["kind"]> = new Set(["claim", "replanned", "break-glass", "ring"]);
 
 export function unreadable({ id }: Pick<Request, "id">): Refusal {
@@ -15,7 +15,7 @@ export function unreadable({ id }: Pick<Request, "id">): Refusal {
   );
 }
 
-/** Why this can't happen to it, or null: it can be denied, cancelled, and expire. */
+/** Returns a refusal or null. Such a request can still be denied or cancelled, and can expire. */
 export function whyUnreadable(request: Request, event: LifeEvent): Refusal | null {
   if (request.isUnreadable !== true) return null;
   const isApproval = event.kind === "vote" && event.choice === "approve";

@@ -1,4 +1,4 @@
-// Votes in the life of a request: cast, withdrawn, counted.
+// Lifecycle steps that cast, withdraw and count the votes on a request.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { isHuman, refOf } from "../../core/person.ts";
@@ -56,7 +56,7 @@ function stagesOpen(request: Request, { standings }: LifeContext): number {
   return countOpen(request.requirement.need, approversOf(request, standings));
 }
 
-/** Until execution starts. */
+/** A vote can be withdrawn until execution starts. */
 export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifeContext): Stepped | Refusal {
   const refusal = notVotable(request, context.now);
   if (refusal !== null) return refusal;
@@ -68,7 +68,7 @@ export function withdraw(request: Request, { by }: Of<"withdraw">, context: Life
   return counted({ ...request, votes }, [taken], context);
 }
 
-/** What the votes make of the request now: denied, approved, or waiting. */
+/** Counts the votes and moves the request to denied, approved or pending. */
 export function counted(request: Request, before: readonly Effect[], context: LifeContext): Stepped {
   const { now, standings } = context;
   if (isDenied(request, standings)) {
@@ -81,7 +81,7 @@ export function counted(request: Request, before: readonly Effect[], context: Li
     return { request: denied, effects: [...before, event, { kind: "free-locks" }, { kind: "card" }] };
   }
   if (!quorumOf(request, standings).met) {
-    // Opened by break-glass it waits for nobody's approval; any denial that counts takes that back.
+    // Under break-glass it needs no approval, but any valid denial revokes that.
     const opened = request.state === "approved" && standingGlass(request) !== null;
     if (opened && countingVotes(request, "deny", standings).length === 0)
       return { request, effects: [...before, { kind: "card" }] };

@@ -1,21 +1,21 @@
-// Who is asked in a ring: facts about schedules and people in, names out.
+// Chooses the approvers to notify at an escalation level, from on-call schedules and eligible people.
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Ring, Ringing } from "./events.ts";
 
-/** Who is on shift of a group's schedule, as user ids; null when it could not be known. A group without one is absent. */
+/** The user ids on call for each group's schedule; null if unknown. A group without a schedule is absent. */
 export type ShiftsByGroup = ReadonlyMap<GroupName, ReadonlySet<string> | null>;
 
 export interface Able {
   readonly person: PersonRef;
-  /** Those of the groups that are asked which they are in, by themselves or lent. */
+  /** The required groups that the person is in, directly or by delegation. */
   readonly groups: readonly GroupName[];
 }
 
 export interface AskFacts {
   readonly requirement: Pick<Requirement, "ping">;
-  /** The last ring that has rung. */
+  /** The last escalation level that was notified. */
   readonly rung: number;
   /** Everybody whose vote could help now. */
   readonly able: readonly Able[];
@@ -31,7 +31,7 @@ export interface ToAsk {
   readonly why: Ringing["why"];
 }
 
-/** Pure. Nobody is ever asked who can't help. */
+/** Pure. Never notifies a person who can't help. */
 export function whomToAsk(ring: Ring | "turn", facts: AskFacts): ToAsk {
   const { requirement, able, rung, escalation, before } = facts;
   const { ping = "on-call" } = requirement;
@@ -49,8 +49,8 @@ export function whomToAsk(ring: Ring | "turn", facts: AskFacts): ToAsk {
 }
 
 /**
- * Who is on shift of a group by which they can help. Of a group whose schedule can't be known everybody is asked: better a ping
- * too many than nobody.
+ * The people on call for a group by which they can approve. If a schedule is unknown, the whole group is notified: one
+ * ping too many is better than none.
  */
 function onShift({ able, shifts }: AskFacts): ToAsk {
   const isAsked = ({ person, groups }: Able): boolean =>

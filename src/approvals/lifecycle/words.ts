@@ -1,4 +1,4 @@
-// Sentences that several steps of a request's life share: where to see it, how to ask again, why nothing starts.
+// Messages that several lifecycle steps share: where to see a request, how to repeat it, why it is halted.
 import { type HaltSetting, haltWords } from "../../core/records/halt.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

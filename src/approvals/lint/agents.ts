@@ -1,4 +1,4 @@
-// What a policy says about agents: can `agents.approvers` approve, and can each rule about agents have an effect?
+// Checks a policy's agent settings: `agents.approvers` can approve, and each agent rule can have an effect.
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { asGroupName, type GroupName } from "../../core/ids.ts";
@@ -24,7 +24,7 @@ export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
   ];
 }
 
-/** A single approver is only warned of: they may have no agent themselves. */
+/** A single approver is only a warning: that person may have no agent. */
 function approverProblems({ agents, groups }: Policy): readonly PolicyProblem[] {
   if (agents === undefined) return [];
   const askedBy = (askers: readonly GroupName[]) =>
@@ -39,7 +39,7 @@ function warning(path: Path, says: string | null): readonly PolicyProblem[] {
   return says === null ? [] : [{ path, says, isWarning: true }];
 }
 
-/** null where nothing is wrong with the words. */
+/** Returns null if the client ids are fine. */
 function wordProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] | null {
   if (agent === undefined || agent === false) return null;
   const ids = agent === true ? [] : agent;
@@ -55,7 +55,7 @@ function wordProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonl
   return [{ path, says: `There is no client id “${id}” in agents.clients`, came: id, known: clients, isWarning: true }];
 }
 
-/** Only what is certain is said. */
+/** Returns why the rule has no effect, but only when that is certain. */
 function whyIdle({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
   if (match.agent === undefined) return null;
   if (match.agent === false) return effect.kind === "deny" && replaces === null ? notOnlyPeople : null;

@@ -1,4 +1,4 @@
-// Arguments that a rule names: does a verb have them, and can their values ever be typed?
+// Checks that the arguments in a policy rule exist for its verbs, and that their values can be typed.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { argumentDomains } from "../cel/types.ts";
@@ -34,7 +34,7 @@ export function argValueProblems(args: Match["args"], path: Path, facts: PolicyF
   );
 }
 
-/** null where it is right, or cannot be known. */
+/** Returns null if the value is valid or cannot be checked. */
 export function valueProblem(
   name: string,
   value: string,

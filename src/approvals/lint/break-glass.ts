@@ -1,4 +1,4 @@
-// Can break-glass be lived with: do its groups exist, and can its review ever be given?
+// Checks a policy's break-glass section: its groups exist and its review can be completed.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import { riskKinds } from "../../core/policy/risk.ts";

@@ -1,4 +1,4 @@
-// Is a policy one that can be lived under? Checked at load, every problem at once.
+// Validates a whole policy at load and reports all problems at once.
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
@@ -76,7 +76,7 @@ function freezeProblems(freeze: Freeze, index: number, facts: PolicyFacts): read
   ];
 }
 
-/** Of what denies: who would escape it. */
+/** Finds who would escape a deny rule or a freeze. */
 function denialProblems(match: Match, path: readonly (string | number)[]): readonly PolicyProblem[] {
   return [...assuranceProblems(match, path), ...givenProblems(match, [...path, "if"])];
 }

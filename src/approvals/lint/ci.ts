@@ -1,4 +1,4 @@
-// Rules about CI results are for changes.
+// Checks that a policy rule with a CI condition applies only to changes.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { isForChanges } from "./incident.ts";

@@ -1,4 +1,4 @@
-// Rules about a gate are for changes, and name a cluster and an account that exist.
+// Checks that a rule with a quality gate applies only to changes, and names a known cluster and account.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { datasetIn } from "../../core/records/quality.ts";

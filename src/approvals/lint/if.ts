@@ -1,4 +1,4 @@
-// Can an `if` be read, does it name what exists, and can it ever be true?
+// Checks that a rule's `if` expression parses, names only things that exist, and can be true.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { alwaysGives } from "../cel/constant.ts";
@@ -26,7 +26,7 @@ export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readon
   return distinct(asked.flatMap((one) => wordProblems(one, path, facts)));
 }
 
-/** Kinds and arguments are warned of: policies that compare with unknown ones have always been loaded. */
+/** Unknown kinds and argument values are only warnings, so that existing policies with them still load. */
 function wordProblems({ domain, word, isTyped }: AskedWord, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   if (domain === "kind")
     return word === "" ? [] : kindProblems(word, path).map((problem) => ({ ...problem, isWarning: true as const }));

@@ -1,4 +1,4 @@
-// Rules about incidents: they are for changes, and none lets the requester act alone.
+// Checks that incident rules apply only to changes and never let the requester act alone.
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";

@@ -1,4 +1,4 @@
-// Kinds that a rule names: written as the policy is asked about them, since another spelling would match nothing, silently.
+// Checks the spelling of Kubernetes kinds in a policy rule, because another spelling silently matches nothing.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import { kindsInstead } from "./known-kinds.ts";
 
@@ -27,7 +27,7 @@ export function kindProblems(kind: string, path: Path): readonly PolicyProblem[]
   return [{ path, says: `“${kind}” ${wrong} never matches; write ${name}`, came: kind }];
 }
 
-/** A kind that is in none of Kubernetes' own groups where it is looked for. */
+/** Warns of a kind that does not exist in the built-in Kubernetes API group that it names. */
 export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] {
   const known = kindsInstead(kind);
   return known === null ? [] : [{ path, says: `There is no kind “${kind}”`, came: kind, known, isWarning: true }];

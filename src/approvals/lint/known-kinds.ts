@@ -1,12 +1,12 @@
-// Kinds that Kubernetes itself has: a word that is none of them, in one of its own API groups, never matches.
-// Source: kubernetes/api, the packages of each group; only those whose kinds have stood for years.
+// Lists the built-in Kubernetes kinds. Any other kind in one of these API groups never matches.
+// Source: kubernetes/api, the packages of each group; only groups whose kinds have been stable for years.
 
 const kinds: Readonly<Record<string, readonly string[]>> = Object.assign(Object.create(null) as Record<string, never>, {
   "": [
     ...["binding", "componentstatus", "configmap", "endpoints", "event", "limitrange", "namespace", "node"],
     ...["persistentvolume", "persistentvolumeclaim", "pod", "podtemplate", "replicationcontroller", "resourcequota"],
     ...["secret", "service", "serviceaccount"],
-    // Not of Kubernetes: what a role of another system gives.
+    // Not a Kubernetes kind: what a role in another system grants.
     "membership",
   ],
   apps: ["controllerrevision", "daemonset", "deployment", "replicaset", "statefulset"],
@@ -18,7 +18,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = Object.assign(Object.
   "apiextensions.k8s.io": ["customresourcedefinition"],
 });
 
-/** null where it may well exist: with a star, or in a group that clusters add kinds to. */
+/** The kinds to suggest instead; null if the kind may exist (known, a wildcard, or in an extensible group). */
 export function kindsInstead(kind: string): readonly string[] | null {
   const [word = "", ...rest] = kind.split(".");
   const group = rest.join(".");

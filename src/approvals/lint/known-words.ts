@@ -1,4 +1,4 @@
-// Which words there are of each sort that rules, expressions and cases name.
+// Lists the valid values (verbs, groups, clusters and so on) that rules, expressions and test cases may name.
 
 import type { PolicyFacts } from "../../core/config/config.ts";
 import { assurances } from "../../core/person.ts";
@@ -26,7 +26,7 @@ export const domainWords: Readonly<Record<Domain, string>> = {
   weekday: "weekday",
 };
 
-/** null where the words are not known here. */
+/** Returns null if the values are not known here. */
 export function knownWords(domain: Domain, facts: PolicyFacts): readonly string[] | null {
   switch (domain) {
     case "verb":
@@ -40,7 +40,7 @@ export function knownWords(domain: Domain, facts: PolicyFacts): readonly string[
     case "calendar":
       return (facts.policy.calendars ?? []).map((calendar) => calendar.name);
     case "cluster":
-      // A membership stands in the system that it is of, as an object in its cluster.
+      // For a membership, the outside system takes the place of the cluster.
       return [...facts.clusters.map(({ name }) => name), ...(facts.access?.targets ?? []).map(({ name }) => name)];
     case "credential":
       return credentials;

@@ -1,4 +1,4 @@
-// Can the limits of a rule be kept by anything?
+// Checks that a policy rule's limits are valid and let something through.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 

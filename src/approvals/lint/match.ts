@@ -1,4 +1,4 @@
-// Does a rule ask for things that exist?
+// Checks that a policy rule's `when` names only verbs, groups, clusters and other things that exist.
 import { accountPrefix } from "../../core/account.ts";
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { subjectIn } from "../../core/person.ts";
@@ -61,7 +61,7 @@ function unknown(domain: Domain, given: readonly string[], { path, stars, facts 
   });
 }
 
-/** Names and e-mail addresses can be changed by their owners; neither is ever somebody. */
+/** People can change their names and e-mail addresses, so neither identifies a person. */
 function subjectProblems(subject: string, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   const { issuer, accounts = [] } = facts;
   if (/^[UW][A-Z0-9]{2,}$/.test(subject)) return [];

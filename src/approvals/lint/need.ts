@@ -1,4 +1,4 @@
-// Can the approvals that a rule asks for ever be given?
+// Checks that the approvals a policy rule requires can ever be given.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { asHumanId } from "../../core/ids.ts";
@@ -9,12 +9,12 @@ import { couldEverMeet, countAlternatives, groupsOf, type Voter } from "../quoru
 
 type Path = readonly (string | number)[];
 
-/** Each choice of a need is solved by itself; more of them than this is no longer a rule that people can read. */
+/** Each alternative of a need is solved separately. A rule with more than this is unreadable. */
 const maxAlternatives = 64;
 
 export interface Asked {
   readonly groups: readonly GroupConfig[];
-  /** Those whose people the rule lets ask; none: everybody. */
+  /** The groups whose members may request under the rule. Empty means everybody. */
   readonly askers: readonly GroupName[];
 }
 
@@ -92,8 +92,8 @@ function unknownGroups(
 }
 
 /**
- * The people of the file, all voting. A group of Slack or of the identity provider may hold anybody, so as many more people as could be
- * needed stand in it. Then once more without each person who may ask, since one's own vote does not count.
+ * Tries the need with everybody in the file voting. A Slack or IdP group may hold anybody, so it counts as having
+ * enough members. Then tries again without each possible requester, whose own vote does not count.
  */
 export function reachProblems(need: Need, path: Path, { groups, askers }: Asked): readonly PolicyProblem[] {
   const people = peopleOf(groups, need);
@@ -128,7 +128,7 @@ function peopleOf(groups: readonly GroupConfig[], need: Need): readonly Voter[] 
   };
   const most = mostPeople(need) + 1;
   for (const group of groups) {
-    // Who is in a group is in every group that holds it.
+    // A member of a group is also a member of every group that contains it.
     const joinAll = (who: string) => {
       for (const name of groupsAbove(groups, [group.name])) join(who, name);
     };

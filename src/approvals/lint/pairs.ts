@@ -1,4 +1,4 @@
-// Rules whose approvals surprise together: each needs people of its own, although the same people could give both.
+// Warns of two rules that each need their own approvers, although the same people could approve for both.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
@@ -23,7 +23,7 @@ function surprises(a: Rule, b: Rule): boolean {
   return asked(one.need).some((groups) => asked(other.need).some((more) => overlap(groups, more)));
 }
 
-/** Votes of the very same groups are one for both rules. */
+/** Votes from identical groups count for both rules. */
 function overlap(a: readonly GroupName[], b: readonly GroupName[]): boolean {
   const isSame = a.length === b.length && a.every((group) => b.includes(group));
   return !isSame && a.some((group) => b.includes(group));

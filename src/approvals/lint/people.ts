@@ -1,4 +1,4 @@
-// Are the people that a rule asks for people who can be known as well as it wants?
+// Checks that the groups in a policy rule exist and can meet the rule's sign-in requirements.
 
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
@@ -12,7 +12,7 @@ import { type Asked, reachProblems } from "./need.ts";
 
 type Path = readonly (string | number)[];
 
-/** Nobody escapes a denial or a freeze by not signing in, so asking for an assurance there means nothing. */
+/** Denials and freezes also apply to people who are not signed in, so an assurance there has no meaning. */
 export function assuranceProblems(match: Match, path: Path): readonly PolicyProblem[] {
   const says = "What restricts holds for everybody, however well they are known; leave the assurance out";
   const { assurance, beneficiary } = match;
@@ -38,7 +38,7 @@ export function tierProblems(requirement: Requirement, path: Path, asked: Asked)
   return [{ path, says }];
 }
 
-/** Where Slack's user groups count otherwise than an admin may think. */
+/** Warns where Slack user groups count differently than an admin may expect. */
 export function slackGroupProblems(
   { match, effect }: Rule,
   path: Path,

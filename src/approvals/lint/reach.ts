@@ -1,12 +1,12 @@
-// Rules that can never count, where that can be proven.
+// Finds policy rules that provably never apply.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { covers } from "../policy/glob.ts";
 
 /**
- * A rule is never reached when a rule that denies matches wherever it does: denial beats everything. And one is never
- * reached that another replaces wherever it matches. Only what is certain is said: no word is not a promise.
+ * A rule never applies if a deny rule matches wherever it does, or if another rule always replaces it. Only certain
+ * cases are reported, so an empty result is no guarantee.
  */
 export function neverReached(rules: readonly Rule[]): readonly PolicyProblem[] {
   const replaced = new Set(rules.map(({ replaces }) => replaces));
@@ -27,12 +27,12 @@ const beats = (other: Rule, rule: Rule): boolean => overrules(other, rule) && ma
 function overrules(other: Rule, rule: Rule): boolean {
   // It replaces only in the incident's channel.
   if (other.match.incident !== undefined && other.effect.kind !== "deny") return false;
-  // What names no system replaces nothing that does.
+  // A rule without a system does not replace a rule with one.
   if (other.replaces === rule.name) return rule.match.system === undefined || other.match.system !== undefined;
   return other.effect.kind === "deny" && rule.effect.kind !== "deny" && rule.replaces !== other.name;
 }
 
-/** Conditions that are only seen to match as often as each other when they are the same. */
+/** Conditions that are compared only for equality. */
 const further = [
   "system",
   "subjects",

@@ -1,4 +1,4 @@
-// Can a reason's pattern be read, and does its example fit it?
+// Checks that a policy's reason and ticket patterns compile and match their examples.
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { ReasonRule } from "../../core/policy/match.ts";
 import type { TicketRule } from "../../core/policy/policy.ts";
@@ -23,7 +23,7 @@ export function reasonProblems(rule: ReasonRule, path: readonly (string | number
   return [{ path: [...path, "example"], says, came: rule.example }];
 }
 
-/** The id goes into an address: only a link that says where, over https, is shown. */
+/** The ticket id goes into a URL. Only an https link with a place for the id is shown. */
 export function ticketProblems(ticket: TicketRule, path: readonly (string | number)[]): readonly PolicyProblem[] {
   const found = reasonProblems({ kind: "pattern", ...ticket }, path);
   if (ticket.link === null || ticketLink(ticket.link, "A-1") !== null) return found;

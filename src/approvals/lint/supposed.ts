@@ -1,4 +1,5 @@
-// Does what a case or `policy why` supposes exist? A word that is not there would be answered like any other, and mean nothing.
+// Checks that a policy test case or `policy why` names only things that exist.
+// An unknown name would otherwise get a normal, but meaningless, answer.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { SupposedPerson, Supposition } from "../../core/policy/policy-case.ts";
 import type { Domain } from "../cel/types.ts";

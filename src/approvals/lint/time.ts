@@ -1,4 +1,4 @@
-// Do the hours, calendars and zones of a policy exist, and do they ever come?
+// Checks that a policy's time zones and calendars exist, and that its hours and days can occur.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
@@ -45,7 +45,7 @@ export function calendarProblems(calendar: Calendar, path: Path, now: number | u
   );
   if (now === undefined || zones.length + backwards.length > 0) return [...zones, ...backwards];
   const last = calendar.days.reduce((latest, { until }) => (until > latest ? until : latest), "");
-  // A day's grace: whose midnight it is does not matter here.
+  // One day of grace, so the time zone does not matter.
   const today = new Date(now - 86_400_000).toISOString().slice(0, 10);
   if (last >= today) return [];
   const says = `All days of calendar “${calendar.name}” are over, the last one on ${last}: write the next ones`;
@@ -65,7 +65,7 @@ function unknownCalendars(given: readonly Calendar[], path: Path, facts: PolicyF
   );
 }
 
-/** In one zone, hours that are left begin where one of them begins, or where one of `outside` ends. */
+/** Within one zone, any remaining hours start where an `hours` window starts or an `outside` window ends. */
 function neverComes(hours: readonly WeeklyWindow[], outside: readonly WeeklyWindow[]): boolean {
   if (hours.length === 0 || outside.length === 0) return false;
   if (new Set([...hours, ...outside].map((each) => each.zone)).size > 1) return false;

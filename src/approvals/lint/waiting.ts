@@ -1,9 +1,12 @@
-// Rules that ask for approvals of what cannot wait for them: a read is answered at once, and so is what is done at once.
+// Rejects policy rules that require approvals for reads and immediate verbs, which cannot wait for them.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { fits } from "../policy/glob.ts";
 
-/** Named for reads, such a rule would refuse them; it is told at load what to write. A rule that names neither is for changes too. */
+/**
+ * Such a rule would refuse the reads that it names, so loading says what to write instead. A rule that names neither
+ * verbs nor actions also covers changes, and is fine.
+ */
 export function waitingProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
   if (rule.effect.kind !== "approvals") return [];
   const path = ["policy", "rules", index, "when"];

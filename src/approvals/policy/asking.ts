@@ -1,9 +1,9 @@
-// How people are asked, when several rules count together: the earlier reminder, the louder ping, everybody whom one names.
+// Merges the notification settings of two rules: the earlier reminder, the louder ping, all escalation groups.
 import { pings, type Requirement } from "../../core/policy/policy.ts";
 
 type Asking = Pick<Requirement, "ping" | "rings" | "escalateTo">;
 
-/** Says nothing where neither rule does. */
+/** Leaves a setting out if neither rule has it. */
 export function askingOf(a: Requirement, b: Requirement): Asking {
   return { ...pingOf(a, b), ...ringsOf(a, b), ...escalationOf(a, b) };
 }

@@ -1,4 +1,4 @@
-// May this person run this request without its missing approvals? The policy's own permission for it.
+// Checks whether the policy lets a person run a request without its missing approvals (break-glass).
 
 import { placeOf } from "../../changes/object-places.ts";
 import { assurances, type Person } from "../../core/person.ts";
@@ -16,11 +16,11 @@ import { checkReason } from "./reason.ts";
 export interface Breaking {
   readonly request: Request;
   readonly by: Person;
-  /** About the plan; the same that decides it. */
+  /** The question that the policy decides the plan by. */
   readonly question: Question;
 }
 
-/** null when they may. Denials of rules and freezes are not looked at here: they hold whatever this says. */
+/** Returns null if the person may. Deny rules and freezes are not checked here: they apply whatever this returns. */
 export function mayBreak(rule: BreakGlass | undefined, { request, by, question }: Breaking): Refusal | null {
   if (rule === undefined) return notSetUp();
   if (request.requester.agent !== undefined) return neverAnAgent();
@@ -36,14 +36,14 @@ export function mayBreak(rule: BreakGlass | undefined, { request, by, question }
   return mayUse(rule, by) ?? (isPolicy ? neverThePolicy() : reachesPlan(rule, request.plan, question));
 }
 
-/** As `reaches`, and also by the way that a typed `rollback` took. */
+/** Like `checkBreakGlassScope`, but also covers the route that a typed `rollback` took. */
 export function reachesPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
   return reaches(rule, asTypedRollback(rule, plan, question), plan.title);
 }
 
 /**
- * A typed `rollback` that goes through the workload's owner is reached as that rollback, if all that the owner changes lies in the
- * rule's clusters and namespaces. The app's own object stands elsewhere.
+ * Treats a typed `rollback` that goes through the workload's owner as that rollback, if everything the owner changes is
+ * in the rule's clusters and namespaces. The app's own object lives elsewhere and is left out.
  */
 function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question): Question {
   if (plan.typedAs === undefined || reachesAll(match, question)) return question;
@@ -63,7 +63,7 @@ type Named = Pick<Place, "kind" | "namespace" | "name">;
 const isSameObject = (a: Named, b: Named): boolean =>
   a.kind === b.kind && a.namespace === b.namespace && a.name === b.name;
 
-/** What an app's list leaves open may be one too. */
+/** A place of unknown kind in an app's list may be a workload too. */
 const isWorkload = ({ kind }: Place): boolean =>
   kind === "" || kind.endsWith(".apps") || kind === "rollout.argoproj.io";
 
@@ -108,7 +108,7 @@ export function neverThePolicy(): Refusal {
   return forbidden("Break-glass can't change the policy.", "Wait for its approvals.");
 }
 
-/** null for whoever may use it at all. `lapsedGroups`: those of which it is not known any more whether they are in. */
+/** Returns null if the person may use break-glass at all. `lapsedGroups`: groups whose membership has expired. */
 export function mayUse(
   rule: BreakGlass,
   by: Pick<Person, "assurance" | "groups" | "weakGroups" | "lapsedGroups">,
@@ -133,7 +133,7 @@ export function mayUse(
   );
 }
 
-/** null where every object of the plan is reached. */
+/** Returns null if the break-glass rule covers every object of the plan. */
 export function reaches(rule: BreakGlass, question: Question, title: string): Refusal | null {
   const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
   if (risk !== undefined)
@@ -142,7 +142,7 @@ export function reaches(rule: BreakGlass, question: Question, title: string): Re
   return forbidden(`The policy does not allow break-glass for this: ${title}.`, "Wait for its approvals.");
 }
 
-/** Access that nobody countersigned lives no longer than the policy says for it; where it says nothing, there is none. */
+/** Limits unapproved access to the policy's maximum duration. Without a maximum, break-glass gives no access. */
 export function tooLong({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string, lengthMs: number): Refusal | null {
   if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
   if (lengthMs <= maxForMs) return null;
@@ -153,7 +153,7 @@ export function tooLong({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string
   );
 }
 
-/** The reason in the form that is asked for; break-glass never goes without one. */
+/** Checks the form of the reason. Break-glass always needs one. */
 export function checkGlassReason(rule: BreakGlass, reason: string): Refusal | null {
   const asked = rule.reason.kind === "optional" ? ({ kind: "required" } as const) : rule.reason;
   return checkReason(asked, reason, "use break-glass for");

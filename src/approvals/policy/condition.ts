@@ -1,6 +1,6 @@
-// One condition's answer: yes, no, or what stands between, which each stance reads its own way.
+// The result of one rule condition (yes, no or undecided), and how several results combine.
 
-/** `open`: it cannot be known. `unlinked`: only the asker's assurance is too low. */
+/** `open`: the result cannot be known. `unlinked`: only the requester's assurance is too low. */
 export type Holds = "yes" | "no" | "open" | "unlinked";
 
 export interface Condition {
@@ -12,13 +12,13 @@ export function holdsAs(stance: Stance, holds: Holds): boolean {
   return holds === "yes" || (stance !== "permits" && holds !== "no");
 }
 
-/** All of them: one no is a no, and what cannot be known outweighs a missing sign-in. */
+/** Combines conditions with AND: "no" wins over "open", and "open" wins over "unlinked". */
 export function together(conditions: readonly Condition[]): Holds {
   const any = (holds: Holds): boolean => conditions.some((condition) => condition.holds === holds);
   return (["no", "open", "unlinked"] as const).find(any) ?? "yes";
 }
 
-/** Of two sets of conditions, the one that matches more surely; the first where they do alike. */
+/** Returns the set of conditions that matches more certainly; the first on a tie. */
 export function surest(first: readonly Condition[], second: readonly Condition[]): readonly Condition[] {
   const order = ["no", "unlinked", "open", "yes"];
   return order.indexOf(together(second)) > order.indexOf(together(first)) ? second : first;
@@ -34,8 +34,8 @@ export function asks(what: string, given: string, wanted: readonly string[], hol
 }
 
 /**
- * How a rule reads what cannot be known: what a place leaves open, an expression that fails, who has not signed in. What
- * restricts or denies takes it to match; what permits does not. What denies (rules with `deny`, freezes) also holds for what is
- * given to the people whom it names.
+ * How a rule treats unknowns: an open field of a place, a failed expression, a person who has not signed in. A rule
+ * that restricts or denies takes them as a match; one that permits does not. Deny rules and freezes also cover access
+ * given to the people they name.
  */
 export type Stance = "permits" | "restricts" | "denies";

@@ -1,4 +1,4 @@
-// A decision's tree of reasons as lines of text, for `why`.
+// Formats a policy decision's tree of reasons as lines of text, for `why`.
 import type { Because, Decision } from "../../core/policy/policy.ts";
 import { neededAtFirst } from "../quorum/needed.ts";
 
@@ -17,7 +17,7 @@ export function explain(decision: Decision, options: ExplainOptions = { rules: "
   return [headline(decision), ...[...matching, ...others.map(failing)].flatMap((node) => linesOf(node, 0))];
 }
 
-/** A rule that matches and is replaced, or nowhere fails for one reason, keeps all of its conditions. */
+/** Keeps only the failed conditions. A rule with none, such as a replaced one, keeps all of its conditions. */
 function failing(node: Because): Because {
   const failed = node.of.filter((inner) => !inner.holds);
   return failed.length === 0 ? node : { ...node, of: failed.map(failing) };

@@ -1,4 +1,4 @@
-// The decision for an agent: never laxer than its person's, and no change without an approval.
+// Decides an agent's request: never more leniently than its person's, and no change without an approval.
 
 import type { Because, Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { agentsRule } from "../../core/records/agent.ts";
@@ -7,7 +7,7 @@ import { withoutAgent } from "./match-agent.ts";
 import { stepsAsked, withStep } from "./steps.ts";
 import { meetingEach } from "./strictest.ts";
 
-/** By the rules alone, without the question's steps. */
+/** Decides by the rules alone, without the question's steps. */
 type Decide = (question: Question, step?: { readonly at?: number }) => Decision;
 
 type Denial = Extract<Decision, { kind: "deny" }>;
@@ -56,7 +56,9 @@ function meetingBoth(agent: Decision, person: Decision): Decision {
   return { ...agent, rules, because, requirement: meetingEach(agent.requirement, person.requirement) };
 }
 
-/** What denies for good is told before what passes. `diagnose` shows logs where only a rule is missing, so that comes second. */
+/**
+ * Permanent denials outrank temporary ones. `diagnose` shows logs where only a rule is missing, so that ranks second.
+ */
 function weight({ code }: Denial): number {
   if (code === "frozen" || code === "gate-closed") return 0;
   return code === "no-rule" ? 1 : 2;

@@ -1,4 +1,5 @@
-// May somebody use break-glass, for all that is said of the request? What `breakglass` itself, `can-i`, `why` and cases are told.
+// Checks whether a person may use break-glass on a request, as far as the request is described.
+// Answers `breakglass` itself, `can-i`, `why` and policy test cases.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Because, Decision, Question } from "../../core/policy/policy.ts";
@@ -12,7 +13,7 @@ import { mayUse, neverADrill, neverAStatement, neverThePolicy, notSetUp, reaches
 
 const name = "breakglass";
 
-/** `decision`: of the rules, on the verb alone. What they let, the section may still refuse. */
+/** `decision` is the rules' decision on the verb alone. The `breakglass` section may still refuse what they allow. */
 export function withGlass(rule: BreakGlass | undefined, question: Question, decision: Decision): Decision {
   if (decision.kind === "deny") return decision;
   const refusal = refused(rule, question);
@@ -44,7 +45,7 @@ function refused(rule: BreakGlass | undefined, question: Question): Refusal | nu
   );
 }
 
-/** Of what waits it is asked as the bot asks: about that verb, and where it changes something. */
+/** Asks about the waiting request as the bot does: with its verb, as a change. */
 function waitingOf({ waiting, ...question }: Question): Question {
   return waiting === undefined ? question : { ...question, verb: waiting, verbKind: "change" };
 }
@@ -54,7 +55,10 @@ function lengthOf(text: string | undefined): number {
   return isRefusal(read) ? 0 : read;
 }
 
-/** What nothing is said of is left open: the verb that waits, what it would do, to whom and where. The use itself asks about all. */
+/**
+ * Drops conditions on what the question omits: the waiting verb, its risks, beneficiary and places. A real use checks
+ * all of them.
+ */
 function asked(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
   const { if: condition, labels, withoutLabels, system, beneficiary: gains, ...rest } = match;
   const isWhole = waiting !== undefined && places.length > 0;

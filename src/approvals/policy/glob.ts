@@ -1,2 +1,2 @@
-// Names with stars, as policies write them.
+// Re-exports the wildcard (`*`) matching that policies use for names.
 export { covers, fits, fitsAny } from "../../core/text/glob.ts";

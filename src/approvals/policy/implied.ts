@@ -1,4 +1,5 @@
-// The questions that follow from a question: what a plan does under other verbs' names, and what a read shows. They only restrict.
+// Derives the policy questions that a question implies. They can only restrict.
+// They cover what a plan does under other verbs' names, and what a read shows.
 import { singularOf } from "../../core/kube/kube.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Implied, Place, Policy, Question } from "../../core/policy/policy.ts";
@@ -31,7 +32,10 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
   });
 }
 
-/** Under another verb only what tells verbs apart counts. All else has had its say on the question itself. */
+/**
+ * For a question implied under another verb, only rules that distinguish verbs count. The others were applied to the
+ * original.
+ */
 export function concerns(match: Match, { verb, impliedBy: origin }: Question): boolean {
   if (origin === undefined || origin === verb) return true;
   if (match.verbs.length > 0) return fitsAny(match.verbs, verb);

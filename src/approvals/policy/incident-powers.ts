@@ -1,4 +1,4 @@
-// Says with a decision which incident relaxed or permitted it, or why none did.
+// Adds to a policy decision which incident relaxed or permitted it, or why none did.
 
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import type { Powers } from "../../core/records/incident-powers.ts";

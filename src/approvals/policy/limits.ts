@@ -1,4 +1,4 @@
-// Does a plan go beyond what a rule lets in one request?
+// Checks whether a plan exceeds a rule's limits on replicas, objects, namespaces or deletions.
 import type { Because, Limits, Place, Rule } from "../../core/policy/policy.ts";
 import { planNumbers } from "./plan-numbers.ts";
 
@@ -10,7 +10,7 @@ export interface Measured {
 
 const within: Measured = { because: [], exceeded: null };
 
-/** `places` are those that the rule matches; what is not planned yet has no numbers, and only shows the limit. */
+/** `places` are those that the rule matches. Before planning there are no numbers, so only the limit is shown. */
 export function measure(rule: Rule, places: readonly Place[]): Measured {
   if (rule.limits === undefined || places.length === 0) return within;
   const isPlanned = places.every((place) => place.name !== "" && place.operation !== undefined);

@@ -1,18 +1,18 @@
-// A rule's condition on whether an agent asks, and which.
+// Evaluates a rule's condition on whether an agent makes the request, and which one.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import { asks, type Condition, yesOrNo } from "./condition.ts";
 import { fitsAny } from "./glob.ts";
 
-/** `client`: undefined where a person asks themselves. */
+/** `client` is undefined if a person makes the request directly. */
 export function isOfAgent({ agent }: Pick<Match, "agent">, client: string | undefined): boolean {
   if (agent === undefined) return true;
   if (typeof agent === "boolean") return agent === (client !== undefined);
   return client !== undefined && fitsAny(agent, client);
 }
 
-/** Of the asker alone: whoever gains access is a person, also where an agent asks for it. */
+/** Applies only to the requester. A beneficiary is always a person, even if an agent requests the access. */
 export function agentConditions(match: Match, { who }: Question): readonly Condition[] {
   const { agent } = match;
   if (agent === undefined) return [];

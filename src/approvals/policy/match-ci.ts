@@ -1,4 +1,4 @@
-// A rule's condition on a CI result. An unknown result restricts, and permits nothing.
+// Evaluates a rule's condition on a CI result. An unknown result restricts, and permits nothing.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";

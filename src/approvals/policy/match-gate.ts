@@ -1,4 +1,4 @@
-// A rule's condition on the gate of a dataset. An unknown gate restricts, and permits nothing.
+// Evaluates a rule's condition on a dataset's quality gate. An unknown gate restricts, and permits nothing.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";

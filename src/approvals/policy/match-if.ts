@@ -1,4 +1,4 @@
-// A rule's `if`: a CEL expression at each place, within a bound of work. What fails is neither yes nor no.
+// Evaluates a rule's CEL `if` for each place, within a work budget. A failed evaluation is undecided.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Asker, Question } from "../../core/policy/policy.ts";
@@ -8,7 +8,7 @@ import { groupsAskedIn, looksAtSubject, type PersonName, schedulesAskedIn } from
 import { type Condition, yesOrNo } from "./condition.ts";
 import { isSubjectUnknown } from "./match-who.ts";
 
-/** Steps of one rule on one question, estimated before; a step takes about a microsecond. */
+/** Maximum estimated steps for one rule on one question. A step takes about a microsecond. */
 const mostSteps = 200_000;
 /** A pattern over the longest reason takes ten milliseconds at the worst. */
 const searchSteps = 2_000;
@@ -42,7 +42,7 @@ export function ifConditions(match: Match, question: Question): PerPlace {
   };
 }
 
-/** What the expression looks for of a person, and of which it is not known whether it is so, it gets none of at all. */
+/** Removes a person's field entirely if the expression tests it for something that is unknown. */
 function unknowing(name: PersonName, who: Asker, text: string): Values {
   const left = {
     groups: isAmong(who.unknownGroups, () => groupsAskedIn(text, name)),
@@ -58,7 +58,7 @@ function isAmong(unknown: readonly string[] | undefined, asked: () => readonly s
   return looked === null || unknown.some((one) => looked.includes(one));
 }
 
-/** Every part, as often as the longest list is, once more for each loop within a loop. */
+/** Estimates the cost: the node count, multiplied by the longest list once for each level of loop nesting. */
 function stepsOf({ nodes, loops, searches }: Expression, question: Question): number {
   const { places, risks, who, beneficiary = who, args } = question;
   const labels = places.map((place) => Object.keys(place.labels).length);

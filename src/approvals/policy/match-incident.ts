@@ -1,4 +1,5 @@
-// A rule's condition on incidents. Anybody can declare one, so any incident restricts, and only a confirmed one permits.
+// Evaluates a rule's condition on incidents.
+// Anybody can declare an incident, so any incident restricts, and only a confirmed one permits.
 
 import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { isOngoing, serviceText, severities } from "../../core/records/incident.ts";
@@ -40,7 +41,7 @@ export function incidentConditions(
   };
 }
 
-/** What either leaves open may be the same. */
+/** Whether the incident may cover the place. An unspecified cluster or namespace matches any. */
 export function mayBeAbout({ scope }: OpenIncident, { cluster, namespace }: Place): boolean {
   if (scope === null || cluster === "") return true;
   return scope.cluster === cluster && (scope.namespace === null || namespace === null || scope.namespace === namespace);

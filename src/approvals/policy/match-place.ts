@@ -1,4 +1,5 @@
-// A rule's conditions on one place. What a scope leaves open may hold anything.
+// Evaluates a rule's conditions on one place: system, cluster, namespace, kind, name and labels.
+// A field that a scope leaves open may have any value.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Place } from "../../core/policy/policy.ts";
@@ -36,7 +37,7 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   return conditions;
 }
 
-/** No policy opens a system that came after it; a membership is in the system that `cluster` names too. */
+/** A policy never allows a system that was added after it. For a membership, `cluster` also names the system. */
 function systemConditions(
   { system: wanted, verbs }: Match,
   { system, kind, cluster, keptIn }: Place,

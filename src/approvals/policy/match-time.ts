@@ -1,4 +1,4 @@
-// A rule's conditions on the time: weekly hours and the days of calendars, each in its zone.
+// Evaluates a rule's time conditions: weekly hours and calendar days, each in its own time zone.
 import type { Match } from "../../core/policy/match.ts";
 import { isOnCalendar, isWithin } from "../freezes/freeze.ts";
 import { hoursWords } from "../quorum/hours.ts";

@@ -1,4 +1,4 @@
-// A rule's conditions on who asks and what for.
+// Evaluates a rule's conditions on the requester, the beneficiary, the verb, its arguments and its risks.
 import type { GroupName } from "../../core/ids.ts";
 import { assurances, subjectIn } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
@@ -38,8 +38,9 @@ function isTyped(argument: string, values: readonly string[], given: string): bo
 }
 
 /**
- * On who asks, and on who gains access. What denies people is meant for what they are given, too, whoever asks for it: it matches
- * where either of the two is one of them. A rule that speaks of the beneficiary itself means the asker alone by the rest.
+ * Conditions on the requester and the beneficiary. A deny rule matches if either is among the people it names, so
+ * nobody can get access through another person. If a rule has its own `beneficiary`, its other conditions apply only to
+ * the requester.
  */
 export function peopleConditions(match: Match, { who, beneficiary }: Question, denies: boolean): readonly Condition[] {
   const ofAsker = whoConditions(match, who, "the asker");
@@ -49,7 +50,10 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
   return surest(ofAsker, whoConditions(match, beneficiary, "who gains access"));
 }
 
-/** Slack's admins edit its user groups, so where a rule requires sign-in they are as good as unknown: they allow nothing, and still restrict. */
+/**
+ * Slack's admins edit its user groups. So where a rule requires sign-in, they count as unknown: they allow nothing, but
+ * still restrict.
+ */
 export function withSureGroups(match: Match, question: Question): Question {
   const { who, beneficiary } = question;
   const asker = sureAs(match, who);
@@ -87,7 +91,7 @@ function whoConditions(match: PersonMatch, who: Asker, whom: string): readonly C
   return conditions;
 }
 
-/** Of whom it is not known whether they are in a group, because they have not signed in or did too long ago. */
+/** Membership is unknown if the person has not signed in, or the sign-in has expired. */
 function groupCondition(groups: Match["groups"], who: Asker, whom: string): Condition {
   const unknown = unknownAmong(groups, who);
   const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : "no";
@@ -99,7 +103,7 @@ export function unknownAmong(groups: readonly GroupName[], { unknownGroups = [] 
   return groups.filter((group) => unknownGroups.includes(group));
 }
 
-/** Whoever has not signed in may be any of those who are named by their sign-in. */
+/** A person who has not signed in may be any of the subjects that are named by sign-in. */
 function subjectCondition(subjects: readonly string[], who: Asker, whom: string): Condition {
   const given = [who.userId, who.subject ?? ""].filter((name) => name !== "");
   const isNamed = overlap(subjects, given);

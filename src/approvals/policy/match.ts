@@ -1,4 +1,4 @@
-// Does a rule match a question, and where? Each condition answers with its reason.
+// Matches a policy rule against a question, place by place, and gives a reason for each condition.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Because, Place, Question } from "../../core/policy/policy.ts";
@@ -12,9 +12,9 @@ import { peopleConditions, whatConditions, withSureGroups } from "./match-who.ts
 export interface Matched {
   /** Indexes of the places where the rule matches; `[0]` for a question without places that matches. */
   readonly places: ReadonlySet<number>;
-  /** Those of them where every condition surely holds: only there does a rule let, or replace another. */
+  /** The places where every condition certainly holds. Only there does a rule allow, or replace another. */
   readonly surely: ReadonlySet<number>;
-  /** Places where it would surely match, had the asker signed in. */
+  /** The places where it would certainly match if the requester had signed in. */
   readonly ifLinked: ReadonlySet<number>;
   readonly because: readonly Because[];
 }

@@ -1,4 +1,4 @@
-// Could this person use a verb at all, somewhere? For help that lists only what one may do.
+// Checks whether a person could use a verb anywhere, so that help lists only what they may do.
 
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
@@ -9,13 +9,13 @@ import { fitsAny } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
 import { isAboutOneself, rulesFor, tellsOfRules } from "./policy.ts";
 
-/** True when a rule could let the person; a rule that denies the verb to them everywhere and always takes it away. */
+/** True if some rule could allow it, unless a rule denies the verb to the person everywhere and always. */
 export function mayEver(
   policy: Policy,
   verb: string,
   verbKind: Question["verbKind"],
   person: Person,
-  /** Of a verb of an outside system: only what names it lets. */
+  /** For a verb of an outside system. Only rules that name the system allow it. */
   system?: string,
 ): boolean {
   if (isAboutOneself(verb)) return true;
@@ -37,7 +37,7 @@ export function mayEver(
   );
 }
 
-/** Whether a rule that asks for approvals could have a say: of what cannot wait it says why it refuses. */
+/** Whether a rule that requires approvals could apply. For a verb that cannot wait, that rule explains the refusal. */
 export function mayBeAskedFor(policy: Policy, verb: string, verbKind: Question["verbKind"], person: Person): boolean {
   const rules = rulesAbout(policy, verb, verbKind).filter(({ effect }) => effect.kind === "approvals");
   return rules.some(({ match }) => isOneOf(match, person));
@@ -51,7 +51,7 @@ function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]
   );
 }
 
-/** Verbs of the bot's own that work in outside systems: on who is a member there, or on what they have kept. */
+/** The bot's own verbs that work in outside systems: on their members, or on their stored data. */
 const inSystems: ReadonlySet<string> = new Set([
   ...["grant", "extend", "revoke", "shorten", "done"],
   ...["search", "traces"],

@@ -1,4 +1,4 @@
-// What is said where no rule lets something, and where it is not known whether one would: a sign-in may be all that is missing.
+// Builds the refusal for a command that no rule allows, or that a rule might allow after a sign-in.
 
 import { assurances } from "../../core/person.ts";
 import type { PersonMatch } from "../../core/policy/match.ts";
@@ -14,7 +14,7 @@ export interface Tried {
   readonly matched: Matched;
 }
 
-/** Where only a sign-in is missing, the refusal says so, whose it is, and names the rule that would let. */
+/** If only a sign-in is missing, the refusal says whose, and names the rule that would allow it. */
 export function noRule(tried: readonly Tried[], question: Question, place: number): Denial {
   const what = `“${question.verb}”${placeWords(question.places[place])}`;
   const waiting = tried.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
@@ -56,7 +56,7 @@ function notAllowed({ groups, agent }: Asker): string {
   return `no policy rule allows it for your ${groups.length === 1 ? "group" : "groups"} (${groups.join(", ")})`;
 }
 
-/** What to add to a denial that may not be about these people at all; "" where it is known that it is. */
+/** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
 export function unsureWords({ match }: Rule, { who, beneficiary }: Question): string {
   const ofAsker = unknownOf(match, who, you);
   if (ofAsker !== "") return `${ofAsker} If it is not about you, type \`/ops login\`.`;
@@ -75,7 +75,7 @@ interface Words {
 const you: Words = { areNot: "You are", their: "your", are: "you are", them: "you" };
 const other: Words = { areNot: "The person who gets the access is", their: "their", are: "they are", them: "them" };
 
-/** Where a rule hangs on groups, or on a sign-in, of which it is not known whether they are this person's. */
+/** Explains that the rule depends on groups or a sign-in that are unknown for this person; else "". */
 function unknownOf(match: PersonMatch, who: Asker, { areNot, their, are, them }: Words): string {
   const unknown = match.groups.some((group) => who.groups.includes(group)) ? [] : unknownAmong(match.groups, who);
   if (unknown.length > 0) {
@@ -87,7 +87,7 @@ function unknownOf(match: PersonMatch, who: Asker, { areNot, their, are, them }:
     : "";
 }
 
-/** Whether nothing that the rule asks of this person hangs on a sign-in. */
+/** Whether the rule can be decided for this person without a further sign-in. */
 function isKnown(match: PersonMatch, who: Asker): boolean {
   const isSureEnough = assurances.indexOf(who.assurance) >= assurances.indexOf(match.assurance ?? "none");
   return isSureEnough && unknownOf(match, who, you) === "";

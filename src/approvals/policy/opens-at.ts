@@ -1,4 +1,4 @@
-// When would what is refused now be let? Where only a window of time stands in between: hours, calendars, freezes.
+// Finds when a command that hours, calendars or freezes refuse now will be allowed.
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { type Edge, edgesOf, edgesOfWindow } from "../freezes/edges.ts";
 import { localTime } from "../freezes/freeze.ts";
@@ -6,7 +6,7 @@ import type { Span } from "../freezes/local-time.ts";
 import { clockWords } from "../quorum/hours.ts";
 import { decidePolicy } from "./policy.ts";
 
-/** How far ahead is looked: two weeks of hours, and every end of a holiday within them. */
+/** How far ahead to search: two weeks of hours, and every end of a holiday within them. */
 const daysAhead = 14;
 const weekdays = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 

@@ -1,4 +1,4 @@
-// The numbers of a plan: how many objects, namespaces, deletions and replicas its places are.
+// Counts the objects, namespaces, deletions and replicas of a plan.
 import type { Place } from "../../core/policy/policy.ts";
 
 export interface PlanNumbers {
@@ -7,7 +7,7 @@ export interface PlanNumbers {
   readonly deletions: number;
   /** Over all objects. */
   readonly replicas: { readonly before: number; readonly after: number };
-  /** The most that any one object asks for afterwards. */
+  /** The highest replica count of any one object after the change. */
   readonly mostReplicas: number;
 }
 

@@ -1,4 +1,4 @@
-// The decision of a policy on a question, with the tree of its reasons.
+// The policy engine: decides a question as allow, deny or approvals, with a tree of reasons.
 
 import type { Because, Decision, Freeze, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { drillVerb } from "../../core/records/drill.ts";
@@ -20,17 +20,17 @@ import { stepsAsked, withPart, withStep } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricter } from "./strictest.ts";
 
-/** Whoever is a member may ask what there is, who they are, and sign in and out: else nobody could become linked. */
+/** Every member may see help and their own identity, and sign in and out. Otherwise nobody could link an account. */
 const aboutOneself: ReadonlySet<string> = new Set(["help", "login", "logout", "whoami"]);
 
 export function isAboutOneself(verb: string): boolean {
   return aboutOneself.has(verb);
 }
 
-/** A rule that lets all verbs about the bot's own requests (`actions: own`) is not meant to let these. */
+/** A rule that allows all immediate verbs (`actions: own`) does not allow these. */
 const byNameOnly: ReadonlySet<string> = new Set(["unlink"]);
 
-/** The rules that have a say on a verb: what takes from others is only let by a rule that names it. */
+/** The rules that apply to a verb. A verb that takes something from others is allowed only by a rule that names it. */
 export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
   // Not even `verbs: "*"` allows a drill. The other rules have their say on the change that its fault makes.
   if (verb === drillVerb)
@@ -42,8 +42,9 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
 }
 
 /**
- * Each place is decided by all rules that match it; the strictest of all places is the decision. So a manifest cannot shed a
- * rule by adding an object elsewhere, and a place that no rule surely lets denies the whole. The order of rules never matters.
+ * Each place is decided by all rules that match it, and the strictest result wins. So a manifest cannot avoid a rule by
+ * adding an object elsewhere, and one place that no rule certainly allows denies the whole. The order of rules never
+ * matters.
  */
 export function decidePolicy(policy: Policy, question: Question): Decision {
   if (question.who.agent !== undefined)
@@ -70,7 +71,8 @@ function decideOne(policy: Policy, question: Question): Decision {
   const decision = decideAsAsked(policy, question);
   const { cataloguedRisks: catalogued = [] } = question;
   if (catalogued.length === 0) return decision;
-  // The catalogue grows: what it newly knows of a plan must not meet a rule that lets more, or that replaces a stricter one.
+  // The risk catalogue grows. A newly known risk must not match a more lenient rule, or one that replaces a stricter
+  // one.
   const risks = question.risks.filter((risk) => !catalogued.includes(risk));
   return stricterDecision(decision, decideAsAsked(policy, { ...question, risks }));
 }
@@ -116,7 +118,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
     ...tried.map((each) => ruleNode(each, inForce, measured.get(each.rule))),
   ];
   const shared = { because, policy: policy.digest };
-  // A gate opens by itself, so what denies for good is told first.
+  // A gate opens by itself, so permanent denials are reported first.
   for (const { rule } of tried.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
       if (isGate(rule))
@@ -149,12 +151,14 @@ function replacementsOf(policy: Policy, { verb, args }: Question, part: Question
     .map((rule) => ({ rule, matched: matchRule(rule, policy, { ...part, verb, args }) }));
 }
 
-/** It shows what a rule would ask for, and nothing that the rule keeps: so what asks for approvals lets it. */
+/** The verb only shows what a rule would require, not what the rule protects. So a rule with approvals allows it. */
 export function tellsOfRules(verb: string): boolean {
   return verb === "can-i";
 }
 
-/** What no rule can let one person do alone: whoever changes the policy could let themselves do anything, and a schedule acts for months. */
+/**
+ * Verbs that always need an approval. A policy change could allow its author anything, and a schedule acts for months.
+ */
 const alwaysCountersigned: ReadonlySet<string> = new Set([
   "policy apply",
   "schedule",
@@ -163,7 +167,7 @@ const alwaysCountersigned: ReadonlySet<string> = new Set([
   statementVerb,
 ]);
 
-/** What is answered or done at once cannot wait for votes; to answer it without them would be to forget the rule. */
+/** Reads and immediate verbs cannot wait for votes, and running them without votes would ignore the rule. */
 function cannotWait({ verb, verbKind }: Question, asking: readonly string[]): Denial {
   const [rule = ""] = asking;
   const which = asking.length === 1 ? `rule “${rule}” asks` : `rules “${asking.join("” and “")}” ask`;
@@ -223,7 +227,7 @@ function counts(rule: Rule, sure: readonly Rule[], seen: ReadonlySet<Rule>): boo
   return !sure.some((other) => other.replaces === rule.name && other !== rule && counts(other, sure, further));
 }
 
-/** The first place that no rule surely lets, or -1: what only may match adds its demands, and lets nothing. */
+/** The first place that no rule certainly allows, or -1. A rule that only may match adds demands but allows nothing. */
 function uncoveredPlace(tried: readonly Tried[], inForce: readonly ReadonlySet<Rule>[]): number {
   return inForce.findIndex(
     (rules, place) =>

@@ -1,4 +1,4 @@
-// The one way in which a question to the policy is put together: the bot's own, and those of `can-i`, `policy why` and cases.
+// Builds every question to the policy: the bot's own, and those of `can-i`, `policy why` and test cases.
 import type { Asker, Question } from "../../core/policy/policy.ts";
 
 export interface Asked extends Omit<Question, "beneficiary" | "reason"> {
@@ -18,7 +18,7 @@ export function questionOf({ beneficiary, reason, ...asked }: Asked): Question {
   };
 }
 
-/** `--as TOKEN` is `--as token` to the verb, so it is to expressions. */
+/** The verb reads `--as TOKEN` as `--as token`, so expressions must see the same. */
 function spelledOnce(args: Question["args"]): Question["args"] {
   return args.as === undefined ? args : { ...args, as: args.as.toLowerCase() };
 }

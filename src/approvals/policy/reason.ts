@@ -1,4 +1,4 @@
-// Is a reason given, and in the form that the policy asks for?
+// Checks that a reason is given and has the form that the policy requires.
 import { RE2JS } from "re2js";
 import type { ReasonRule } from "../../core/policy/match.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

@@ -1,13 +1,13 @@
-// Groups that take something from their members: not to know who is in them must not set anybody free.
+// Finds the groups that restrict their members. Unknown membership in these must not lift the restriction.
 import type { GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import { groupsAskedIn, people } from "../cel/groups.ts";
 
 /**
- * Those that a denial, a need of approvals or a freeze is matched by, and those whose denial ends a request. Every other group
- * only permits, so that to be taken for no member of it gives nobody more. An expression can turn any membership around
- * (`!("contractors" in who.groups)`), so what it looks for counts whatever its rule does.
+ * Returns the groups that deny rules, approval rules or freezes match on, and the veto groups. Every other group only
+ * permits, so treating a person as a non-member gives them nothing. An expression can negate any membership
+ * (`!("contractors" in who.groups)`), so every group that it tests counts.
  */
 export function restrictingGroups({
   rules,

@@ -1,4 +1,4 @@
-// A procedure needs what it needs itself, and what each of its steps would need if it were typed.
+// Combines the policy decision on a runbook with the decisions that its steps would get if they were typed.
 
 import type { Because, Decision, Question, Requirement, StepQuestion } from "../../core/policy/policy.ts";
 import { agentsRule } from "../../core/records/agent.ts";
@@ -34,7 +34,7 @@ export function withStep(whole: Decision, step: Decision, name: string): Decisio
   return withPart(whole, step, `Step “${name}”: `);
 }
 
-/** `prefix` stands before the reason of the part's denial. */
+/** `prefix` goes before the reason if the part is denied. */
 export function withPart(whole: Decision, step: Decision, prefix: string): Decision {
   if (whole.kind === "deny" || step.kind === "allow") return whole;
   if (step.kind === "deny") return { ...step, reason: `${prefix}${step.reason}` };
@@ -63,7 +63,7 @@ export function isEnough(met: Requirement | null, decision: Exclude<Decision, { 
   return met !== null && decision.rules.length === 1 && decision.rules[0] === agentsRule;
 }
 
-/** A step needs no votes of its own while those of its procedure are enough. */
+/** A step needs no votes of its own while those of its runbook are enough. */
 export function withVotesOf(under: Under, decision: Decision): Decision {
   if (decision.kind !== "approvals" || !isEnough(under.met, decision)) return decision;
   const { rules, because, policy } = decision;

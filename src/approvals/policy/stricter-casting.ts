@@ -1,4 +1,4 @@
-// Two ways in which a vote must be cast, as one that is both.
+// Merges two sets of vote conditions (assurance, fresh sign-in, hours) into one that satisfies both.
 import type { Assurance } from "../../core/person.ts";
 import type { ApproverHours, Casting, StepUp } from "../../core/policy/policy.ts";
 import { isAtLeast, leastAssurance } from "../quorum/assured.ts";
@@ -15,7 +15,7 @@ export function stricterCasting(a: Casting, b: Casting): Casting {
   };
 }
 
-/** Whether a vote that is cast as `one` asks is always cast as `other` asks too. */
+/** Whether a vote that meets the conditions `one` always meets `other` too. */
 export function isCastToo(one: Casting, other: Casting): boolean {
   const both = stricterCasting(one, other);
   return leastAssurance(both) === leastAssurance(one) && isCastAlike(withoutAssurance(both), withoutAssurance(one));
@@ -33,7 +33,7 @@ export function freshOf({ assurance, stepUp }: Casting): Casting {
   };
 }
 
-/** The part that concerns every vote of the request: how surely people are known, and the hours. */
+/** The part that concerns every vote of the request: the assurance and the hours. */
 export function sharedOf({ assurance, hours }: Casting): Casting {
   return {
     ...(assurance === undefined ? {} : { assurance: assurance === "linked-step-up" ? "linked" : assurance }),
@@ -46,7 +46,7 @@ function higher(a: Assurance | undefined, b: Assurance | undefined): Assurance |
   return isAtLeast(a, b) ? a : b;
 }
 
-/** Lists of `acr` that share none leave nothing that a sign-in could show: said so, since an empty list would ask for nothing. */
+/** Disjoint `acr` lists can't be met. They are marked impossible, since an empty list would require nothing. */
 function stricterStepUp(a: StepUp | undefined, b: StepUp | undefined): StepUp | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   const shared = a.acr.filter((acr) => b.acr.includes(acr));
@@ -61,7 +61,7 @@ function stricterStepUp(a: StepUp | undefined, b: StepUp | undefined): StepUp | 
   };
 }
 
-/** What is equal stands once. */
+/** Drops duplicates. */
 export function union<T extends string | ApproverHours>(a: readonly T[], b: readonly T[]): readonly T[] {
   return [...new Map([...a, ...b].map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -1,4 +1,4 @@
-// Of two answers to one question, one that is at least as strict as each of them.
+// Merges two policy decisions on one question into one that is at least as strict as each.
 import type { Decision } from "../../core/policy/policy.ts";
 import { stricter } from "./strictest.ts";
 

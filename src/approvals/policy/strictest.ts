@@ -1,4 +1,4 @@
-// Several requirements as one that satisfies each of them.
+// Merges several approval requirements into one that satisfies each of them.
 
 import type { ReasonRule } from "../../core/policy/match.ts";
 import type { Casting, Defaulted, Need, Requirement } from "../../core/policy/policy.ts";
@@ -9,8 +9,8 @@ import { askingOf } from "./asking.ts";
 import { freshOf, isCastToo, sharedOf, stricterCasting, union } from "./stricter-casting.ts";
 
 /**
- * What rules ask for that count together. Meeting the result meets each of them; in whichever order requirements are joined, and
- * however often, the meaning is the same.
+ * Merges the requirements of rules that apply together. Meeting the result meets each of them. Order and repetition do
+ * not change the meaning.
  */
 export function stricter(a: Requirement, b: Requirement): Requirement {
   if (isShared(a, b)) return each(a, b);
@@ -20,21 +20,21 @@ export function stricter(a: Requirement, b: Requirement): Requirement {
 }
 
 /**
- * What a request was asked under and what the policy asks for now: votes that meet each by itself are enough, since no policy ever
- * asked for both at once.
+ * Merges a request's original requirement with the current one. Votes that meet each separately are enough, since no
+ * policy ever required both at once.
  */
 export function meetingEach(before: Requirement, now: Requirement): Requirement {
   return each(withAllSaid(before), withAllSaid(now));
 }
 
-/** Each counted by itself, with whoever counts for it. */
+/** Each requirement is counted separately, with the voters who count for it. */
 function each(a: Requirement, b: Requirement): Requirement {
   const isAlike = isPlain(a, b) && isCastAlike(castingOf(a), castingOf(b));
   const need = isAlike ? eachNeed(a.need, b.need) : eachNeed(withCasting(a), withCasting(b));
   return withoutSameCasting({ ...strictest(a, b), need });
 }
 
-/** No vote of either says for itself how it must be cast. */
+/** Whether no vote has conditions of its own. */
 function isPlain(...requirements: readonly Requirement[]): boolean {
   return requirements.every(({ need }) => votesIn(need).every(({ cast }) => cast === undefined));
 }
@@ -43,14 +43,17 @@ function isShared(a: Requirement, b: Requirement): boolean {
   return a.onePersonMeets === "several-rules" && b.onePersonMeets === "several-rules";
 }
 
-/** Where every vote is asked what the requirement as a whole asks, none of them has to say it. */
+/** Drops per-vote conditions if the requirement as a whole demands the same of every vote. */
 function withoutSameCasting(requirement: Requirement): Requirement {
   const isSame = ({ cast }: { readonly cast?: Casting }): boolean => cast !== undefined && isCastToo(cast, requirement);
   if (!votesIn(requirement.need).every(isSame)) return requirement;
   return { ...requirement, need: mapVotes(requirement.need, ({ cast: _, ...votes }) => votes) };
 }
 
-/** Each vote of a rule beside another one: a fresh sign-in is asked of those whose vote that rule needs, all else of everybody. */
+/**
+ * A rule's votes when another rule also applies. A fresh sign-in is required only of the votes for its own rule; all
+ * other conditions apply to every vote.
+ */
 function beside(rule: Requirement, other: Requirement): Need {
   return withCasting(rule, (cast) => stricterCasting(cast, sharedOf(other)));
 }
@@ -59,7 +62,7 @@ function withAllSaid({ said: _, ...requirement }: Requirement): Requirement {
   return requirement;
 }
 
-/** The top of the result is the strictest of all: of any one vote its own `cast` says what is asked. */
+/** The top-level fields are the strictest of all. Each vote's own `cast` says what is required of that vote. */
 function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
   return {
     ...(isShared(a, b) ? { onePersonMeets: "several-rules" } : {}),
@@ -77,7 +80,7 @@ function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
   };
 }
 
-/** A rule that leaves it to the defaults does not tighten what another one says. */
+/** A rule that uses the default does not tighten a value that another rule sets. */
 function leastSaid(field: Defaulted, a: Requirement, b: Requirement): number {
   const saying = [a, b].filter(({ said }) => said === undefined || said.includes(field));
   return Math.min(...(saying.length === 0 ? [a, b] : saying).map((one) => one[field]));
@@ -102,7 +105,7 @@ function stricterReason(a: ReasonRule, b: ReasonRule): ReasonRule {
   return { kind: "pattern", ...first, ...(also.length === 0 ? {} : { also }) };
 }
 
-/** What is in neither stays out: requirements that were stored before these words compare as they were. */
+/** Fields that neither has stay absent, so that requirements stored without them still compare equal. */
 function unions(a: Requirement, b: Requirement): Pick<Requirement, "tellPeople" | "tellGroups" | "tickets"> {
   const tickets = [...(a.tickets ?? []), ...(b.tickets ?? [])];
   const known = new Map(tickets.map((ticket) => [JSON.stringify([ticket.pattern, ticket.link]), ticket]));

@@ -1,4 +1,4 @@
-// Tickets: whether a reason names those that the policy asks for, and where they are found.
+// Checks that a reason names the tickets that the policy requires, and builds their links.
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Ticket } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -20,7 +20,7 @@ export function ticketsIn(requirement: Pick<Requirement, "tickets">, reason: str
   });
 }
 
-/** The id is a part of the path or the query, never of the host; null for an address that is none. */
+/** The id goes into the path or the query, never the host. Returns null for an invalid template. */
 export function ticketLink(template: string, id: string): string | null {
   if (!/^https:\/\/[^/?#{}@]+[/?]/.test(template) || !template.includes("{ticket}")) return null;
   const url = template.replaceAll("{ticket}", encodeURIComponent(id));

@@ -1,17 +1,17 @@
-// Two needs as one: what meets it meets each of them.
+// Merges two approval needs into one that is met only when both are met.
 import type { Casting, Need } from "../../core/policy/policy.ts";
 import { stricterCasting } from "../policy/stricter-casting.ts";
 import { castingKey, isCastAlike } from "./casting.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 
-/** Votes of the same groups, and how each of them must be cast, the one that most is asked of first. */
+/** Votes from the same groups, with the conditions on each vote, strictest first. */
 interface Counted {
   readonly votes: Votes;
   readonly casts: readonly (Casting | undefined)[];
 }
 
-/** A need taken apart: votes of groups, joined by those groups, and all that is more than counting. */
+/** A need split into plain vote counts, keyed by their groups, and all other parts. */
 interface Parts {
   readonly counts: ReadonlyMap<string, Counted>;
   readonly others: readonly Need[];
@@ -38,12 +38,12 @@ function higher({ votes: a, casts }: Counted, { votes: b, casts: others }: Count
   return { votes, casts: more.map((cast, index) => bothCasts(cast, fewer[index])) };
 }
 
-/** The first vote meets all that either asks of one, the second all that is asked of a second one. */
+/** The first vote meets what either need demands of its first vote, the second of its second, and so on. */
 function bothCasts(a: Casting | undefined, b: Casting | undefined): Casting | undefined {
   return a === undefined || b === undefined ? (a ?? b) : stricterCasting(a, b);
 }
 
-/** Votes that are cast alike stand together; of those from different groups each is cast as all of them must be. */
+/** Groups votes with equal conditions. Where distinct groups are required, each vote must meet all the conditions. */
 function votesAs({ votes, casts }: Counted): readonly Votes[] {
   if (casts.every((cast) => cast === undefined)) return [votes];
   if (distinctOf(votes) > 1) return [castAs(votes, casts.reduce(bothCasts))];
@@ -133,7 +133,7 @@ function groupKey({ groups }: Votes): string {
   return JSON.stringify([...new Set(groups)].sort());
 }
 
-/** The same for needs that differ only in the order of what has no order. */
+/** A key that is equal for needs that differ only in an order that does not matter. */
 export function keyOf(need: Need): string {
   if (need.kind === "votes")
     return JSON.stringify([need.count, groupKey(need), need.distinctGroups ?? 1, ...castKey(need)]);

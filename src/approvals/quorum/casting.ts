@@ -1,4 +1,5 @@
-// How votes must be cast where rules ask differently: a fresh sign-in is asked of those whose vote its rule needs, and of no others.
+// Tracks the conditions on each vote (assurance, fresh sign-in, hours) when rules demand different ones.
+// Only people whose vote a rule needs must meet that rule's conditions.
 
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
@@ -28,32 +29,32 @@ export function isCastAlike(a: Casting, b: Casting): boolean {
   return castingKey(a) === castingKey(b);
 }
 
-/** Ways are compared with each other again and again, and none changes. */
+/** Cached, because conditions are compared often and never change. */
 const keys = new WeakMap<Casting, string>();
 
-/** The same for the same demands. */
+/** A key that is equal for equal conditions. */
 export function castingKey(cast: Casting): string {
   const known = keys.get(cast) ?? canonicalJson(castingOf(cast) as unknown as Json);
   keys.set(cast, known);
   return known;
 }
 
-/** Every vote of the need says for itself how it must be cast. */
+/** Returns the need with explicit conditions on each of its votes. */
 export function withCasting({ need, ...asked }: Requirement, change = (cast: Casting): Casting => cast): Need {
   return mapVotes(need, (votes) => ({ ...votes, cast: change(votes.cast ?? castingOf(asked)) }));
 }
 
-/** One way in which votes of a requirement must be cast. */
+/** One set of conditions under which votes of a requirement must be cast. */
 export interface Way {
-  /** The requirement as if it asked for the votes that are cast so, and for no others. */
+  /** The requirement, reduced to the votes with these conditions. */
   readonly asked: Requirement;
-  /** The votes of a need that are cast so, any of which somebody may fill. */
+  /** Reduces a need to the votes with these conditions. A voter may fill any of them. */
   readonly only: (need: Need) => Need;
-  /** Groups as a vote that is cast so counts for them. */
+  /** Tags group names with these conditions, as the quorum solver counts them. */
   readonly as: (groups: readonly GroupName[]) => readonly GroupName[];
 }
 
-/** Each of the different ways; where the same is asked of all votes there is one, and groups keep their names. */
+/** Lists each distinct set of conditions. If all votes share one, there is one entry and groups keep their names. */
 export function waysToCast(requirement: Requirement): readonly Way[] {
   const casts = votesIn(requirement.need).flatMap(({ cast }) => cast ?? []);
   if (casts.length === 0) return [{ asked: requirement, only: (need) => need, as: (groups) => groups }];
@@ -70,7 +71,7 @@ function castSo(need: Need, cast: Casting): Need {
   return { kind: "any", of: same.map(({ cast: _, ...votes }) => votes) };
 }
 
-/** By these somebody's vote fills a place: the groups' own names, unless it must be cast in a way of its own. */
+/** The group names that fill this slot: plain names, or tagged ones if the vote has conditions of its own. */
 export function placesFor({ groups, cast }: Votes): readonly GroupName[] {
   if (cast === undefined) return groups;
   return (groups.length === 0 ? [anybody] : groups).map((group) => groupAs(group, cast));

@@ -1,11 +1,11 @@
-// What approvals must be besides how many of whom, in words that can be compared: for the record, and for replay.
+// Lists a requirement's demands beyond its vote counts as comparable strings, for the audit log and replay.
 
 import type { ReasonRule } from "../../core/policy/match.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import { hoursWords } from "./hours.ts";
 
-/** Each by itself: a demand that is not among another requirement's is one that it does not make. */
+/** One string per demand, so two requirements can be compared demand by demand. */
 export function demandsOf(requirement: Requirement): readonly string[] {
   const { assurance = "none", stepUp, hours = [], tickets = [], vetoGroups } = requirement;
   return [

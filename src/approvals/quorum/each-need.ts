@@ -1,11 +1,11 @@
-// Needs that one person may meet together: each is counted by itself.
+// Merges approval needs that are counted separately, so that one person may count for several.
 import type { Need } from "../../core/policy/policy.ts";
 import { isCastToo } from "../policy/stricter-casting.ts";
 import { keyOf } from "./both-needs.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 
-/** What is met with another of them anyway is left out, so that people read what is asked of them and no more. */
+/** Drops a need that another one implies, so people see only what is really required. */
 export function eachNeed(a: Need, b: Need): Need {
   const parts = [a, b].flatMap((need) => (need.kind === "each" ? need.of : [need]));
   const of = parts.filter(
@@ -16,10 +16,10 @@ export function eachNeed(a: Need, b: Need): Need {
   return of.length === 1 && only !== undefined ? only : { kind: "each", of };
 }
 
-/** Whether whoever meets `one` surely meets `other` as well; false where that cannot be seen easily. */
+/** Whether meeting `one` always meets `other`. Returns false if that is not easy to determine. */
 export function meetsToo(one: Need, other: Need): boolean {
   if (keyOf(one) === keyOf(other)) return true;
-  // Of nothing there is nobody who meets it.
+  // Nobody meets an empty need.
   if (one.kind !== "votes" && one.of.length === 0) return false;
   if (one.kind === "any") return one.of.every((way) => meetsToo(way, other));
   if (other.kind === "any") return other.of.some((way) => meetsToo(one, way));
@@ -27,7 +27,7 @@ export function meetsToo(one: Need, other: Need): boolean {
   return other.kind === "votes" && votesMeet(one, other);
 }
 
-/** Each part by the people of the same part of the other. */
+/** Compares the two needs part by part. */
 function partsMeet(one: Exclude<Need, Votes>, other: Need): boolean {
   if (other.kind !== one.kind || other.of.length !== one.of.length) return false;
   return other.of.every((part, index) => {

@@ -1,8 +1,8 @@
-// Of several ways to be approved, the one that people are told: nearest to being met, and with the most who can.
+// Picks the approval alternative to show: the one closest to being met, then the one with most approvers.
 import type { Need } from "../../core/policy/policy.ts";
 import { openPart, solve, type Voter } from "./quorum.ts";
 
-/** `able`: how many people can help with a need that leaves no choice. */
+/** `able` counts the people who can help with a need that has no alternatives. */
 export function easiestWay(need: Need, voters: readonly Voter[], able: (way: Need) => number): Need {
   const [first, ...others] = [...waysIn(need)];
   if (first === undefined || others.length === 0) return first ?? need;
@@ -16,7 +16,7 @@ export function easiestWay(need: Need, voters: readonly Voter[], able: (way: Nee
   return nearest.map((way) => ({ way, able: able(way) })).reduce((a, b) => (b.able > a.able ? b : a)).way;
 }
 
-/** The need with each choice made, in every way. */
+/** Yields every alternative of the need. */
 function* waysIn(need: Need): Generator<Need> {
   if (need.kind === "votes") yield need;
   else if (need.kind === "any") for (const part of need.of) yield* waysIn(part);

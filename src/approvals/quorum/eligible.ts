@@ -1,4 +1,4 @@
-// Who can countersign a request now, and how many they are, in words.
+// Works out who can approve a request now, and describes how many they are.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Need } from "../../core/policy/policy.ts";
@@ -21,22 +21,22 @@ export interface Waiting {
   readonly says: string;
   /** The first half of it: "1 approval from payments-leads". */
   readonly needed: string;
-  /** Somebody of no group can help too. */
+  /** Whether a person in no group can approve too. */
   readonly isAnybody: boolean;
   /** How many could, once they have signed in. */
   readonly unsure: number;
-  /** By name, of the groups that are asked; where anybody can, the others are not listed. */
+  /** Members of the required groups, sorted by name. Where anybody can approve, the others are not listed. */
   readonly eligible: readonly PersonRef[];
-  /** Those of them who can help with what `needed` says: where there are several ways, it names the easiest. */
+  /** The eligible people who can help with `needed`, which names the easiest alternative. */
   readonly easiest: readonly PersonRef[];
-  /** Those among `unsure` who only have to sign in anew, since what was known of them is too old. */
+  /** The people among `unsure` whose groups have expired, and who only need to sign in again. */
   readonly lapsed: readonly PersonRef[];
 }
 
 /**
- * Members of the needed groups, without the requester, the authors, any account of theirs, and those who have approved; only
- * people whose vote could fill something that is missing now, and of stages only those whose turn it is. Whoever would have to
- * sign in first is counted apart.
+ * Finds the members of the needed groups whose vote could fill a missing slot in an open stage. Leaves out the
+ * requester, the authors, their other accounts, and people who have approved. People who must sign in first are counted
+ * separately.
  */
 export function waitingFor(request: Request, candidates: readonly Candidate[]): Waiting {
   const standings = new Map(candidates.map(({ person, ...standing }) => [person.human, standing]));
@@ -91,7 +91,7 @@ const nothingMore: Waiting = {
   ...{ eligible: [], easiest: [], lapsed: [] },
 };
 
-/** People of the same groups are one question: many wait for the answer, and groups are few. */
+/** Caches the answer for each set of groups: there are many people and few groups. */
 function helping(need: Need, voters: readonly Voter[]): (places: Places) => boolean {
   const known = new Map<string, boolean>();
   return (places) => {
@@ -108,7 +108,7 @@ function onePerHuman(candidates: readonly Candidate[]): ReadonlyMap<HumanId, Per
   return new Map(candidates.map(({ person }) => [person.human, person]));
 }
 
-/** Where somebody of no group can help, so can every full member of the workspace but the asker. */
+/** If a person in no group can approve, so can every full member of the workspace but the requester. */
 function whoCan(counts: {
   readonly able: number;
   readonly others: number;

@@ -1,10 +1,10 @@
-// When approvals are taken: the hours of each rule that counts, all at once.
+// Checks and formats the hours in which approvals are accepted. The hours of all matching rules must hold.
 import type { ApproverHours, WeeklyWindow } from "../../core/policy/policy.ts";
 import { isWithin, turnOf } from "../freezes/freeze.ts";
 
 const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
-/** Windows of different zones and days that meet at all meet within this; further nobody looks. */
+/** How far ahead to search. Windows of different zones and days that ever overlap do so within this time. */
 const horizonMs = 15 * dayMinutes * minuteMs;
 
 /** Whether an approval is taken at this moment; without hours it always is. */
@@ -59,7 +59,7 @@ function windowWords({ zone, days, fromMinute, untilMinute }: WeeklyWindow): str
   return `${daysWords([...new Set(days)].sort())} ${clockWords(fromMinute)}–${clockWords(untilMinute)} ${zone}`;
 }
 
-/** Three days and more in a row are told by their ends. */
+/** Three or more consecutive days are shown as a range. */
 function daysWords(days: readonly number[]): string {
   const [first = 1] = days;
   const last = days.at(-1) ?? first;

@@ -1,4 +1,4 @@
-// Whether somebody may cast a vote now, and if not, what they would have to do for it.
+// Checks whether a person may cast a vote now, and if not, says what they must do first.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
@@ -16,13 +16,13 @@ import { approversOf, mayStop } from "./who-counts.ts";
 export interface Ballot {
   readonly human: HumanId;
   readonly choice: Vote["choice"];
-  /** What they ask for, where it is no vote but takes the same right: "shorten". */
+  /** The action, if it is not a vote but needs the same right: "shorten". */
   readonly deed?: string;
 }
 
 type Facts = Pick<LifeContext, "now" | "standings">;
 
-/** null when this person may cast this vote; a fresh sign-in is only asked for once all the rest is right (`freshEnough`). */
+/** Returns null if the person may cast this vote. The fresh sign-in is checked last, by `checkFreshSignIn`. */
 export function mayVote(request: Request, ballot: Ballot, { now, standings }: Facts): Refusal | null {
   const { requirement } = request;
   const { human, choice, deed = choice } = ballot;
@@ -64,7 +64,7 @@ interface Asked {
   readonly now: number;
 }
 
-/** What is known only by Slack does not suffice for the top tiers, and what the sign-in said too long ago for none. */
+/** Groups known only from Slack do not count where sign-in is required. Expired groups count for no approval. */
 function notSureEnough(
   { request, requirement, now }: Asked,
   { standing, rights }: { readonly standing: Standing; readonly rights: Rights },

@@ -1,4 +1,4 @@
-// What is still needed, in words that say whose turn it is.
+// Formats the approvals that a request still needs, in the order of its stages.
 import type { Need } from "../../core/policy/policy.ts";
 import { type Missing, openPart, solve, stagesMet, type Voter } from "./quorum.ts";
 
@@ -53,7 +53,7 @@ function groupWords(groups: Missing["groups"]): string {
   return groups.length === 0 ? "anybody" : groups.join(" or ");
 }
 
-/** Of a choice nobody knows which way it goes, so what would come later there is not told. */
+/** Later stages inside a choice are not shown, because nobody knows which alternative will be met. */
 function laterWords(need: Need, voters: readonly Voter[]): readonly string[] {
   if (need.kind === "votes" || need.kind === "any") return [];
   if (need.kind !== "stages") return need.of.flatMap((part) => laterWords(part, voters));

@@ -1,9 +1,9 @@
-// Whose request it is: the asker, whom it is done for, and everybody who wrote what would be applied.
+// Checks whether a request is a person's own: they requested it, get its access, or wrote what it applies.
 import type { HumanId } from "../../core/ids.ts";
 import { isHuman } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 
-/** Why nobody may approve it themselves: the one reason that comes first, after "you"; null where it is somebody else's. */
+/** Returns the first reason why the person may not approve it, addressed to them; null if it is not their own. */
 export function whyOwn(
   request: Pick<Request, "requester" | "authors" | "beneficiary"> & Partial<Pick<Request, "plan">>,
   human: HumanId,
@@ -16,7 +16,7 @@ export function whyOwn(
   return request.plan?.triggeredBy === undefined ? "you wrote what it applies" : "you triggered the run";
 }
 
-/** Accounts of one human are one, also those that were linked to them once. */
+/** All accounts of one human count as one, including those that were linked in the past. */
 export function isOwn(
   request: Pick<Request, "requester" | "authors" | "beneficiary">,
   human: HumanId,

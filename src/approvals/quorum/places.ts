@@ -1,4 +1,4 @@
-// In whose place each voter stands: their own, or that of somebody who lent them a group.
+// Enumerates whom each voter may vote for: themselves, or a person who delegated a group to them.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 
 export interface Standee {
@@ -12,12 +12,12 @@ interface Place {
   readonly groups: readonly GroupName[];
 }
 
-/** So many ways are tried: with more, some are left out, and a need that only they would meet is not met. */
+/** Maximum assignments to try. A need that only a further assignment would meet counts as not met. */
 const waysMost = 4_096;
 
 /**
- * Every way to choose. A place is one human's right, and fills one slot, whoever stands in it: so somebody and all to whom they
- * lent a group count once together, and everybody counts once.
+ * Yields every assignment. One human's right fills one slot, whoever uses it. So a person and all their delegates count
+ * once together, and each voter counts once.
  */
 export function* waysToStand(voters: readonly Standee[]): Generator<readonly Place[]> {
   const choices = voters.map(placesOf);
@@ -33,7 +33,7 @@ export function* waysToStand(voters: readonly Standee[]): Generator<readonly Pla
   }
 }
 
-/** Their own first: most voters have no other. */
+/** The voter's own right comes first: most voters have no other. */
 function placesOf({ human, groups, lent = [] }: Standee): readonly Place[] {
   const lenders = [...new Set(lent.map(({ by }) => by))];
   const others = lenders.map((by) => ({

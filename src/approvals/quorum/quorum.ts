@@ -1,4 +1,4 @@
-// The exact answer to "are these approvals enough?": one human fills one slot, whatever the order of votes.
+// Solves exactly whether a set of approvals is enough. One human fills one slot, whatever the order of votes.
 import { asHumanId, type GroupName, type HumanId } from "../../core/ids.ts";
 import type { Need } from "../../core/policy/policy.ts";
 import { placesFor } from "./casting.ts";
@@ -7,11 +7,11 @@ import { waysToStand } from "./places.ts";
 export interface Voter {
   readonly human: HumanId;
   readonly groups: readonly GroupName[];
-  /** Groups that others lent them: by these they stand in the other's place, which fills one slot whoever stands in it. */
+  /** Delegated groups. With these the voter acts for the delegator, whose right fills one slot whoever uses it. */
   readonly lent?: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
 }
 
-/** So many more people, each of one of these groups; no groups means anybody who may vote. */
+/** This many more people, each from one of these groups. No groups means anybody who may vote. */
 export interface Missing {
   readonly count: number;
   readonly groups: readonly GroupName[];
@@ -19,12 +19,12 @@ export interface Missing {
 
 export interface Solved {
   readonly met: boolean;
-  /** Of the way that is nearest to being met; empty when met. */
+  /** What the closest alternative lacks; empty when met. */
   readonly missing: readonly Missing[];
 }
 
 interface Leaf extends Missing {
-  /** By one of these somebody fills it; empty: anybody does. */
+  /** A member of any of these groups fills it. Empty means anybody. */
   readonly places: readonly GroupName[];
 }
 
@@ -46,7 +46,7 @@ export function solve(need: Need, voters: readonly Voter[]): Solved {
   return { met: false, missing: nearest ?? [{ count: 1, groups: [] }] };
 }
 
-/** What whoever comes for the others gives along with it is not told twice. */
+/** Drops a missing part that another missing part implies. */
 function withoutImplied(missing: readonly Missing[]): readonly Missing[] {
   const isWithin = (inner: Missing, outer: Missing): boolean =>
     inner.count >= outer.count &&
@@ -64,8 +64,8 @@ export function couldEverMeet(need: Need, eligible: readonly Voter[]): boolean {
 }
 
 /**
- * These people, and as many more of no group as a part for anybody could take: the members of a workspace are never listed, and
- * a part that names no group is open to all of them.
+ * Adds enough placeholder people in no group to fill the parts that name no group. Such parts are open to all members
+ * of the workspace, who are never listed.
  */
 export function withAnybody(need: Need, people: readonly Voter[]): readonly Voter[] {
   const others = Array.from({ length: askedOfAnybody(need) }, (_, index) => ({
@@ -75,10 +75,7 @@ export function withAnybody(need: Need, people: readonly Voter[]): readonly Vote
   return [...people, ...others];
 }
 
-/**
- * Whether one more vote of somebody in these groups brings the need nearer, by the nearest way or by another one; people move
- * between slots for that.
- */
+/** Whether one more vote from these groups brings any alternative closer to being met. Voters may change slots. */
 export function canHelp(need: Need, voters: readonly Voter[], one: Pick<Voter, "groups" | "lent">): boolean {
   if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, one));
   const waysOf = (people: readonly Voter[]) => [...waysToStand(onePerHuman(people))].map(onePerHuman);
@@ -116,17 +113,17 @@ function askedOfAnybody(need: Need): number {
   return need.of.reduce((sum, part) => sum + askedOfAnybody(part), 0);
 }
 
-/** How many ways the choices of a need can be made; loading keeps it small, since each is solved by itself. */
+/** Counts the alternatives of a need. Loading keeps this small, since each is solved separately. */
 export function countAlternatives(need: Need): number {
   if (need.kind === "votes") return choose(need.groups.length, need.distinctGroups ?? 1);
   const counts = need.of.map(countAlternatives);
-  // What is counted by itself is solved by itself.
+  // Parts that are counted separately are solved separately.
   return need.kind === "any" || need.kind === "each"
     ? counts.reduce((sum, count) => sum + count, 0)
     : counts.reduce((p, count) => p * count, 1);
 }
 
-/** Ways to take `some` of `all`, as far as they matter: one group has to be told from another only from two on. */
+/** `all` choose `some`. Groups need to be told apart only if two or more are required. */
 function choose(all: number, some: number): number {
   if (some <= 1) return 1;
   let ways = 1;
@@ -148,11 +145,11 @@ export function canFill(need: Need, groups: readonly GroupName[]): boolean {
 function* alternatives(need: Need): Generator<readonly Leaf[]> {
   if (need.kind === "votes") yield* leavesOf(need);
   else if (need.kind === "any") for (const part of need.of) yield* alternatives(part);
-  // Of nothing there is no way, not one that takes nobody.
+  // An empty need has no alternative, rather than one that needs nobody.
   else if (need.of.length > 0) yield* product(need.of);
 }
 
-/** Votes from so many different groups: one of each of some groups, and the others of any of all. */
+/** With `distinctGroups`: one vote from each group of a subset, and the rest from any of the groups. */
 function* leavesOf(need: Extract<Need, { kind: "votes" }>): Generator<readonly Leaf[]> {
   const { count, groups, distinctGroups = 1 } = need;
   const leaf = (many: number, of: readonly GroupName[]): Leaf => ({
@@ -187,7 +184,7 @@ function* product(needs: readonly Need[]): Generator<readonly Leaf[]> {
   for (const head of alternatives(first)) for (const tail of product(others)) yield [...head, ...tail];
 }
 
-/** Of the way to stand that leaves least empty. */
+/** Returns what is missing under the vote assignment that leaves the fewest slots empty. */
 function fillBest(leaves: readonly Leaf[], ways: readonly (readonly Voter[])[]): readonly Missing[] {
   let best: readonly Missing[] | null = null;
   for (const people of ways) {

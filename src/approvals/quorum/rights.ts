@@ -1,4 +1,4 @@
-// By what somebody's vote on a request counts: the groups that they are in themselves, and those that others lent them.
+// Computes the groups that a person's vote on a request counts for: their own, and those delegated to them.
 
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Loan } from "../../core/person.ts";
@@ -11,11 +11,11 @@ import { isOwn } from "./own.ts";
 import type { Voter } from "./quorum.ts";
 
 export interface Rights {
-  /** By which an approval counts. */
+  /** The person's own groups that count for an approval. */
   readonly groups: readonly GroupName[];
-  /** By which it counts in somebody else's place, and whose place that is. */
+  /** Delegated groups that count for an approval, with their delegator. */
   readonly lent: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
-  /** All of them together, those that are known weakly or too long ago as well: by these one may deny. */
+  /** All groups, including unverified and expired ones. These count for denying. */
   readonly all: readonly GroupName[];
 }
 
@@ -23,8 +23,8 @@ type Holding = Pick<Standing, "groups" | "weakGroups" | "lapsedGroups" | "lent" 
 type Own = Pick<Request, "requirement" | "requester" | "authors" | "beneficiary">;
 
 /**
- * Nobody's right is used on what they asked for or wrote, not by their delegate either; and what somebody holds only
- * weakly they lend only weakly.
+ * Nobody's right is used on their own request, not even by a delegate. An unverified group stays unverified when
+ * delegated.
  */
 export function rightsOn(request: Own, human: HumanId, standing: Holding): Rights {
   const demands = request.requirement ?? {};
@@ -40,7 +40,7 @@ export function rightsOn(request: Own, human: HumanId, standing: Holding): Right
   };
 }
 
-/** The places that somebody's approval can take, where it is cast in these ways: what it is to the quorum. */
+/** The slots that a person's approval can fill in these vote modes, in the form that the quorum solver takes. */
 export function placesOn(request: Own, { human, standing, ways }: Casts): Pick<Voter, "groups" | "lent"> {
   const rights = ways.map(({ asked, as }) => {
     const { groups, lent } = rightsOn({ ...request, requirement: asked }, human, standing);
@@ -56,7 +56,7 @@ interface Casts {
   readonly ways: readonly Way[];
 }
 
-/** The places that it could take at best: only the fresh sign-in is still to come. */
+/** The slots that the approval could fill, assuming that a fresh sign-in follows. */
 export function bestPlacesOn(
   request: Own & { readonly requirement: Requirement },
   human: HumanId,
@@ -66,17 +66,17 @@ export function bestPlacesOn(
   return placesOn(request, { human, standing, ways });
 }
 
-/** All groups by which an approval counts, whoever's they are. */
+/** All groups that count for an approval, own or delegated. */
 export function approvingGroups({ groups, lent }: Rights): readonly GroupName[] {
   return [...new Set([...groups, ...lent.flatMap((one) => one.groups)])];
 }
 
-/** For the top tiers the delegator must be known as surely as somebody who votes themselves. */
+/** Where sign-in is required, the delegator must be verified as well as a direct voter. */
 function countsFor(demands: Demands, { groups, weakGroups, assurance }: Loan): readonly GroupName[] {
   return isKnownEnough(demands, assurance) ? sureGroups(demands, { groups, weakGroups }) : [];
 }
 
-/** The same for every id of one human, whichever a vote or a loan was written under: nobody fills two places by two ids. */
+/** Maps all ids of one human to the same id, so that nobody fills two slots under two ids. */
 export function oneId(human: HumanId, alsoKnownAs: readonly HumanId[] = []): HumanId {
   return [human, ...alsoKnownAs].reduce((first, id) => (id < first ? id : first));
 }

@@ -1,4 +1,4 @@
-// The fresh sign-in of an approval is asked of those whose vote is needed by a rule that asks for one.
+// Decides whether an approval needs a fresh sign-in: only if a rule that requires one needs this vote.
 import type { HumanId } from "../../core/ids.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
 import type { Request, StepUpProof, Vote } from "../../core/records/request.ts";
@@ -15,11 +15,11 @@ import { approversOf } from "./who-counts.ts";
 type Standings = ReadonlyMap<HumanId, Standing>;
 type Cast = Pick<Vote, "human" | "assurance" | "stepUp" | "at">;
 
-/** What is asked last of an approval. A denial takes no sign-in. */
+/** The last check of an approval. A denial needs no sign-in. */
 export function freshEnough(request: Request, vote: Cast & Pick<Vote, "choice">, standings: Standings): Refusal | null {
   if (vote.choice === "deny") return null;
   const { lacking: ways, counts } = waysOf(request, vote, standings);
-  // Another sign-in of this person would show no more: where their vote counts without that rule, it is taken for the others.
+  // Signing in again would prove no more. If the vote counts for other rules, it is accepted for those.
   const [lacking] = counts && ways.every(({ asked }) => isFreshFor(asked, vote)) ? [] : ways;
   if (lacking === undefined) return null;
   const why = vote.stepUp === undefined ? "has none" : proofWords(lacking.asked, vote.stepUp, vote.at);
@@ -31,8 +31,8 @@ export function freshEnough(request: Request, vote: Cast & Pick<Vote, "choice">,
 }
 
 /**
- * What the sign-in of this voter must show; null where no rule says it. All that their rules ask for is asked at once, of rules
- * that exclude each other the first; a sign-in that shows only what some of them ask for suffices for those.
+ * What this voter's sign-in must prove; null if no rule requires one. Asks for all demands of their rules at once, and
+ * for the first of any that exclude each other. A sign-in that meets only some rules counts for those.
  */
 export function stepUpFor(request: Request, vote: Cast, standings: Standings): StepUp | null {
   const { lacking, counts } = waysOf(request, vote, standings);
@@ -47,9 +47,9 @@ export function stepUpFor(request: Request, vote: Cast, standings: Standings): S
 }
 
 interface Ways {
-  /** The ways to cast it in which the vote does not count for want of a sign-in, and is needed. */
+  /** The vote modes that need this vote, but in which it lacks the required sign-in. */
   readonly lacking: readonly Way[];
-  /** Whether it is needed in one in which it does count. */
+  /** Whether some mode needs the vote and accepts it. */
   readonly counts: boolean;
 }
 
@@ -69,7 +69,7 @@ function waysOf(request: Request, vote: Cast, standings: Standings): Ways {
   return { lacking: lacking.filter(helps), counts: ways.some((way) => !lacking.includes(way) && helps(way)) };
 }
 
-/** Whether the sign-in is of the moment that is asked for, whatever else it lacks. */
+/** Whether the sign-in is recent enough, whatever else it lacks. */
 function isFreshFor({ stepUp }: Requirement, { stepUp: proof, at }: Cast): boolean {
   return stepUp !== undefined && shows({ maxAgeMs: stepUp.maxAgeMs, acr: [], amr: [] }, proof, at);
 }

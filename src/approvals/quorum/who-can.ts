@@ -1,7 +1,7 @@
-// Who can help, in words for the card: by name, so that nobody is notified by being named.
+// Formats the list of people who can approve, for the card. Uses names, not mentions, so nobody is notified.
 import type { PersonRef } from "../../core/person.ts";
 
-/** More are counted. */
+/** Further people are shown as a count. */
 const namesMost = 6;
 
 /** "Chloe is on call; Ben or Ana can too", "Ben or Ana", "nobody can approve now" */

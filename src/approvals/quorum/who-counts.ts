@@ -1,4 +1,4 @@
-// Whose votes count: never one's own, never one's own words, and only as of now.
+// Decides which votes on a request count now. Votes by its requester, beneficiary or authors never do.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import { type Request, standingVotes, type Vote } from "../../core/records/request.ts";
@@ -19,8 +19,8 @@ export function isVetoer(requirement: Requirement, groups: readonly GroupName[])
 }
 
 /**
- * Whoever could ever approve may deny, and whoever has a veto. To stop something takes no sign-in and no hours, goes by groups
- * too that are known weakly or too long ago, and waits for no stage.
+ * Anybody who could ever approve may deny, and so may anybody with a veto. Denying needs no sign-in, hours or open
+ * stage, and unverified or expired groups count for it.
  */
 export function mayStop(requirement: Requirement, groups: readonly GroupName[]): boolean {
   return canFill(requirement.need, groups) || isVetoer(requirement, groups);
@@ -54,7 +54,7 @@ export function whyNot(request: Request, vote: Vote, standings: Standings): stri
 
 const notInGroup = "is no longer in a group that can approve it";
 
-/** Of a requirement that asks the same of all votes. */
+/** For a requirement with the same conditions on all votes. */
 function whyNotApproval(request: Asking, vote: Vote, standing: Standing): string | null {
   const { requirement } = request;
   const rights = rightsOn(request, vote.human, standing);

@@ -1,4 +1,4 @@
-// What is dangerous about rights that somebody gains for a time: judged by the rules as the cluster has them.
+// Finds the risks of temporary access, from the RBAC rules that the role has in the cluster.
 
 import { ruleJson, streamsIn } from "../../core/kube/rights.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -10,7 +10,7 @@ export function accessRisks(access: PlannedAccess | undefined): readonly RiskFac
   if (access === undefined) return [];
   const { beneficiary, role, where } = access;
   const facts: RiskFact[] = [];
-  // A binding that is created is seen as one; more time for it changes no subject, and is as much of a change.
+  // A new binding already counts as an RBAC change. An extension changes no subject, but must count too.
   if (access.kind === "extension")
     facts.push({
       kind: "rbac-change",

@@ -1,4 +1,4 @@
-// What stops running, restarts, or is gone afterwards.
+// Finds the availability risks of a change: deletion, data loss, scaling down, restarts and cordoned nodes.
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import { isEviction } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";

@@ -1,4 +1,4 @@
-// What a custom resource does by its kind, as the catalogue has it; a kind that is not in it is named.
+// Finds the risks of a custom resource from the risk catalogue, and flags kinds that are not in it.
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -56,7 +56,7 @@ function factOf(effect: Exclude<Effect, "nothing">, change: PreviewedChange): re
   return [{ ...fact(kind, level, `${nameOf(change)} ${words}.`, change), catalogued: true }];
 }
 
-/** Neither who it is, nor how it is, nor how many run. */
+/** The object without its metadata, status and replica count. */
 function contentOf(object: JsonObject | null): Json {
   const { metadata: _metadata, status: _status, spec, ...others } = object ?? {};
   if (!isJsonObject(spec)) return { ...others, spec: spec ?? null };

@@ -1,4 +1,4 @@
-// What guards the cluster itself: admission, API extensions, certificates, namespaces' security, volumes on nodes.
+// Finds risks to a cluster's own safeguards: admission, API extensions, certificates, Pod Security, node volumes.
 import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";

@@ -1,11 +1,11 @@
-// Pods that custom resources describe in words of their own: Argo's templates, Tekton's steps, the settings of operators.
+// Finds the risks of pods that custom resources describe in their own fields (Argo, Tekton, operators).
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { isCustom } from "./catalogue/index.ts";
 import { type RiskFamily, sameJson } from "./fact.ts";
 import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";
 
-/** Deeper than any of them. */
+/** Deeper than any known pod description. */
 const maxDepth = 12;
 const single = ["container", "script", "stepTemplate"] as const;
 const lists = ["steps", "sidecars", "initContainers", "extraContainers", "sidecarContainers"] as const;
@@ -16,7 +16,7 @@ const ofPods = [
 
 const ofContainers = ["command", "args", "script", "env", "ports", "volumeMounts", "securityContext"] as const;
 
-/** Beside maps with a list of `containers`, which are pod specs wherever they stand. */
+/** Covers what `podRisks` misses: that one treats every map with a list of `containers` as a pod spec. */
 export const customPodRisks: RiskFamily = (change) => {
   if (!isCustom(change.object.kind)) return [];
   const pods = podsIn(change.before);
@@ -35,7 +35,7 @@ function podsIn(object: JsonObject | null): readonly PodSpec[] {
 
 interface Search {
   readonly found: PodSpec[];
-  /** Taken already: what a container says of itself is not said of a pod again. */
+  /** Containers already found, so that their settings are not reported again as a pod's. */
   readonly containers: Set<Json>;
 }
 
@@ -52,9 +52,9 @@ function collect(value: Json, path: readonly (string | number)[], search: Search
   for (const [key, item] of Object.entries(value)) collect(item, [...path, key], search);
 }
 
-/** The map as a pod's spec; empty where nothing in it is of a pod. */
+/** Reads the map as a pod spec; empty if it has no pod fields. */
 function podOf(value: JsonObject): JsonObject {
-  // Of virtual machines and others there are volumes that no pod has.
+  // Virtual machines and others have volume types that pods don't.
   const own = listAt(value, "volumes").filter((volume) =>
     ["hostPath", "projected"].some((type) => at(volume, type) !== undefined),
   );
@@ -69,7 +69,7 @@ function podOf(value: JsonObject): JsonObject {
   };
 }
 
-/** Argo's patch of a pod's spec is a text; of it what gives a pod its node is read, in YAML and JSON. */
+/** Argo's `podSpecPatch` is a YAML or JSON string. Reads only the settings that give a pod access to its node. */
 function patched(patch: string): JsonObject {
   const isOn = (field: string) => new RegExp(`\\b${field}["']?\\s*:\\s*true\\b`).test(patch);
   const spaces = ["hostNetwork", "hostPID", "hostIPC"].filter(isOn).map((field) => [field, true]);

@@ -1,4 +1,5 @@
-// Whole objects within a custom resource, which its controller creates: works for other clusters, templates, compositions.
+// Finds whole Kubernetes objects embedded in a custom resource, which its controller will create.
+// Examples are manifests for other clusters, templates and compositions.
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { isCustom } from "./catalogue/index.ts";
@@ -8,7 +9,7 @@ const maxDepth = 12;
 /** A reference to an object has none of these. */
 const contents = ["metadata", "spec", "data", "rules", "roleRef"] as const;
 
-/** Each that is new or other than before, as if it were created by itself. */
+/** Returns each new or changed embedded object as a change of its own. */
 export function embeddedIn(change: PreviewedChange): readonly PreviewedChange[] {
   if (!isCustom(change.object.kind) || change.after === null) return [];
   const before = new Map(objectsIn(change.before?.spec ?? null, ""));

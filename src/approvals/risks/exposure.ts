@@ -1,4 +1,4 @@
-// What becomes reachable, from where.
+// Finds network exposure risks in changes to Services, ingresses, routes and network policies.
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -14,7 +14,7 @@ export const exposureRisks: RiskFamily = (change) => {
   return [fact("network-exposure", "high", `${nameOf(change)} opens ${hosts} to the outside.`, change)];
 };
 
-/** A Service that is not opened further than before is not news, unless where it leads changes. */
+/** A Service that is already exposed is reported only if its exposure or its target changes. */
 function service(change: PreviewedChange): readonly RiskFact[] {
   const ways = openings(change.after);
   const isSame = ["type", "externalIPs", "ports", "selector", "loadBalancerSourceRanges"].every(
@@ -63,7 +63,7 @@ function isPolicy(change: PreviewedChange): boolean {
   return isKind(change, "cilium.io", "CiliumNetworkPolicy", "CiliumClusterwideNetworkPolicy");
 }
 
-/** Any change: a policy that comes closes something, unless it is the first that allows. */
+/** Any change counts: a new policy blocks something, unless it is the first that allows. */
 function policy(change: PreviewedChange): readonly RiskFact[] {
   if (change.operation === "update" && !changes(change, "spec")) return [];
   const done = { create: "is created", update: "changes", delete: "is deleted" }[change.operation];

@@ -1,11 +1,11 @@
-// How risk facts are written down.
+// Shared functions for building risk facts and comparing an object before and after a change.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 
-/** One family of facts: looks at the object before and after the dry run, never at the manifest that was typed. */
+/** One family of risk facts. It reads the object before and after the dry run, never the submitted manifest. */
 export type RiskFamily = (change: PreviewedChange) => readonly RiskFact[];
 
 export function fact(kind: RiskKind, level: RiskFact["level"], says: string, change: PreviewedChange): RiskFact {
@@ -20,7 +20,7 @@ export function isKind(change: PreviewedChange, group: string, ...kinds: readonl
   return change.object.kind.group === group && kinds.includes(change.object.kind.kind);
 }
 
-/** Whether the value at a path is another one after the change; also when the object comes or goes. */
+/** Whether the value at a path differs after the change, including when the object is created or deleted. */
 export function changes(change: PreviewedChange, ...path: readonly (string | number)[]): boolean {
   return !sameJson(at(change.before ?? undefined, ...path), at(change.after ?? undefined, ...path));
 }

@@ -1,7 +1,7 @@
-// The hosts that a way into the cluster answers for, as gateways and their routes write them.
+// Extracts the host names from an ingress, a gateway or a route.
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 
-/** Below `spec`. Names of services behind the way in stand elsewhere and are no hosts of it. */
+/** Paths below `spec`. Names of backend services are in other fields, and are not hosts. */
 const places = [
   ...["host", "hosts", "hostname", "hostnames", "virtualhost.fqdn", "tls.hosts"],
   ...["rules.host", "servers.hosts", "listeners.hostname", "endpoints.dnsName", "routes.match"],
@@ -13,7 +13,7 @@ export function hostsOf(object: JsonObject | null): string {
   return hosts.includes("*") ? "every host" : hosts.join(", ");
 }
 
-/** Lists on the way are gone through. */
+/** Descends into every list along the path. */
 function textsAt(value: Json, [field, ...others]: readonly string[]): readonly string[] {
   if (Array.isArray(value))
     return value.flatMap((item: Json) => textsAt(item, field === undefined ? [] : [field, ...others]));
@@ -21,7 +21,7 @@ function textsAt(value: Json, [field, ...others]: readonly string[]): readonly s
   return isJsonObject(value) && Object.hasOwn(value, field) ? textsAt(value[field] ?? null, others) : [];
 }
 
-/** Traefik names them within a rule, Istio after the namespace that they are for. */
+/** Traefik puts hosts inside a rule, and Istio after a namespace prefix. */
 function named(text: string): readonly string[] {
   const rules = [...text.matchAll(/\bHost(?:SNI|Regexp|SNIRegexp)?\(([^)]*)\)/g)];
   if (rules.length > 0)

@@ -1,4 +1,5 @@
-// Whether a pod was as risky before the change: a label on an old privileged DaemonSet brings no risk of its own.
+// Marks the risks that a pod already had before a change.
+// A new label on an old privileged DaemonSet, for example, adds no risk.
 import type { Json } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import { sameJson } from "./fact.ts";
@@ -7,7 +8,7 @@ import { containersOf, type PodSpec } from "./pod-specs.ts";
 import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 
-/** Of these facts, everything that makes them true. Any other fact is about the change, not about how the pod is. */
+/** For each of these risks, all reasons that make it true. Other risks are about the change, not about the pod. */
 const reasons: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonly string[]>>> = {
   "pod-privileged": baselineViolations,
   "pod-baseline": (pod) => [...baselineViolations(pod), ...restrictedViolations(pod)],
@@ -17,7 +18,7 @@ const reasons: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonly stri
   "mutable-tag": (pod) => taggedImages(pod).map(({ of, isLatest }) => `${of} ${isLatest ? "latest" : "tag"}`),
 };
 
-/** They give the node or the cluster to whatever runs in the pod: other code there is a new risk, for the same reasons. */
+/** These give control of the node or cluster to the pod's code, so different code is a new risk. */
 const powers: ReadonlySet<RiskKind> = new Set([
   "pod-privileged",
   "host-path",
@@ -25,7 +26,7 @@ const powers: ReadonlySet<RiskKind> = new Set([
   "service-account-power",
 ]);
 
-/** New as long as one reason is new, and where there was no pod to compare with. */
+/** A risk stays new if any of its reasons is new, or if there was no earlier pod. */
 export function sinceBefore(fact: RiskFact, pod: PodSpec, was: PodSpec | undefined): RiskFact {
   const of = reasons[fact.kind];
   if (was === undefined || of === undefined) return fact;

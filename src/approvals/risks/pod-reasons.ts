@@ -1,4 +1,4 @@
-// Why a pod is a risk, beside what the Pod Security Standards say: its node's namespaces, its service account, its images.
+// Lists a pod's risks beyond the Pod Security Standards: host namespaces, service account and image tags.
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { containersOf, type PodSpec } from "./pod-specs.ts";
 
@@ -25,7 +25,7 @@ export interface Tagged {
   readonly isLatest: boolean;
 }
 
-/** What comes after `@` is fixed; a tag is what the registry says it is at the next pull. */
+/** A digest (after `@`) is fixed. A tag can point to another image at the next pull. */
 export function taggedImages(pod: PodSpec): readonly Tagged[] {
   const images = [
     ...containersOf(pod).map(({ name, container }) => ({ of: name, image: textAt(container, "image") })),

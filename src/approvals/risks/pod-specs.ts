@@ -1,4 +1,4 @@
-// Pod specs inside an object: of pods, of everything with a template, and of kinds that nobody here has heard of.
+// Finds the pod specs inside any Kubernetes object, including objects of unknown kinds.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { sameJson } from "./fact.ts";

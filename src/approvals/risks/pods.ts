@@ -1,4 +1,4 @@
-// What a changed pod template may do to its node and to the cluster.
+// Finds the risks that a changed pod template poses to its node and to the cluster.
 
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -9,7 +9,7 @@ import { changedPodSpecs, type PodSpec, podSpecsOf } from "./pod-specs.ts";
 import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 
-/** Facts stay as long as the template changes, whatever in it; a template that stays as it is is not news. */
+/** Reports a template's risks whenever anything in it changes, and none if it is unchanged. */
 export const podRisks: RiskFamily = (change) => {
   const before = podSpecsOf(change.before);
   return changedPodSpecs(change).flatMap((pod) => risksOfPod(pod, change, before));

@@ -1,6 +1,6 @@
-// The baseline level of the Pod Security Standards, as Pod Security Admission checks it:
-// https://kubernetes.io/docs/concepts/security/pod-security-standards/ as of 1.34. What newer servers relax (pods in user
-// namespaces, two more sysctls in 1.37) is still told.
+// Checks a pod against the baseline level of the Pod Security Standards, as Pod Security Admission does.
+// Source: https://kubernetes.io/docs/concepts/security/pod-security-standards/ as of 1.34. What newer servers allow
+// (pods in user namespaces, two more sysctls in 1.37) is still reported.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { texts } from "./fact.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";

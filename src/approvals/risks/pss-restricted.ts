@@ -1,4 +1,4 @@
-// The restricted level of the Pod Security Standards, beyond baseline.
+// Checks a pod against what the restricted level of the Pod Security Standards adds to baseline.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { texts } from "./fact.ts";
 import { type Container, containersOf, type PodSpec } from "./pod-specs.ts";

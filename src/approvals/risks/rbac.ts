@@ -1,4 +1,5 @@
-// Rights that change hands, and those that let their holder take more: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
+// Finds the risks of RBAC changes, including permissions that allow privilege escalation.
+// Source: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changes, fact, isKind, nameOf, type RiskFamily, texts } from "./fact.ts";
@@ -38,7 +39,7 @@ function who({ after, before }: PreviewedChange): string {
     : `: ${textAt(after ?? before ?? undefined, "roleRef", "name")} for ${subjects.join(", ")}`;
 }
 
-/** What of a role's rules is on the list; empty for a harmless role. */
+/** Lists the ways in which a role allows privilege escalation; empty for a harmless role. */
 export function escalations(role: JsonObject): readonly string[] {
   const powers = listAt(role, "rules").flatMap((rule) => ruleEscalations(rule as JsonObject));
   if (at(role, "aggregationRule") !== undefined) powers.push("it gathers the rules of other roles by their labels");

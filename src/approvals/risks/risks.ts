@@ -1,4 +1,4 @@
-// The risk facts of planned changes, as the final objects show them after the dry run.
+// Collects the risk facts of planned changes, from the final objects after the dry run.
 import { changeView } from "../../changes/view.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -37,7 +37,7 @@ function factsOf(change: PlannedChange): readonly RiskFact[] {
   return [...changeView(change).risks(), ...objectChanges([change]).flatMap(objectRisks)];
 }
 
-/** What the catalogue says is left out where the object itself has told the same. */
+/** Leaves out a catalogue fact if the object itself already gave one of that kind. */
 function objectRisks(change: PreviewedChange): readonly RiskFact[] {
   const told = families.flatMap((family) => family(change));
   const byKind = cataloguedRisks(change).filter((fact) => !told.some(({ kind }) => kind === fact.kind));
@@ -45,7 +45,7 @@ function objectRisks(change: PreviewedChange): readonly RiskFact[] {
   return [...own, ...embeddedRisks(change).filter((fact) => !own.some(({ kind }) => kind === fact.kind))];
 }
 
-/** Of objects that the change brings within a custom resource. */
+/** Risks of the objects embedded in a custom resource. */
 function embeddedRisks(change: PreviewedChange): readonly RiskFact[] {
   return embeddedIn(change).flatMap((inner) =>
     [...families, cataloguedRisks].flatMap((family) =>

@@ -1,4 +1,4 @@
-// Contents of Secrets that change: which keys, never what.
+// Reports which keys of a Secret change, never their values.
 import { at, isJsonObject, type Json } from "../../core/json/json.ts";
 import { fact, isKind, type RiskFamily, sameJson } from "./fact.ts";
 

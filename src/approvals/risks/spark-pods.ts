@@ -1,4 +1,4 @@
-// The pods that a Spark application makes, put together from its fields, its pod templates and sparkConf.
+// Finds the risks of a Spark application's pods, built from its fields, its pod templates and sparkConf.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -6,7 +6,7 @@ import { fact, nameOf, sameJson } from "./fact.ts";
 import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";
 
-/** `told` with them. A fact that they state at least as strictly is not told twice. */
+/** Adds the Spark risks to `reported`, and drops a reported fact that one of them states at least as strictly. */
 export function withSparkRisks(told: readonly RiskFact[], change: PreviewedChange): readonly RiskFact[] {
   const own = sparkRisks(change).map((one) => ({ ...one, catalogued: true }));
   const isReplaced = (old: RiskFact) =>

@@ -1,4 +1,4 @@
-// Does a policy say what a case expects?
+// Runs one policy test case and compares the decision with the expected one.
 import type { Decision, Policy, Question, Requirement } from "../../core/policy/policy.ts";
 import type { Expectation } from "../../core/policy/policy-case.ts";
 import { decidePolicy } from "../policy/policy.ts";
@@ -6,7 +6,7 @@ import { needWords } from "../quorum/needed.ts";
 
 export interface CaseResult {
   readonly decision: Decision;
-  /** Each a sentence; empty when the policy says what is expected. */
+  /** One sentence per difference; empty if the decision is as expected. */
   readonly differs: readonly string[];
 }
 
@@ -52,7 +52,10 @@ function differs(what: string, expected: string | boolean | undefined, is: strin
     : [`${what}: expected ${expected || "none"}, came ${is || "none"}`];
 }
 
-/** In any order where all is needed, and as `why` tells it too: "2 approvals from platform". Needs within needs are compared as written. */
+/**
+ * Normalizes the order of "and" parts, and accepts the form of `why`: "2 approvals from platform". Nested needs are
+ * compared as written.
+ */
 function inOrder(need: string): string {
   const short = need.replace(/ approvals? from /g, " of ");
   return short.includes("(") ? short : short.split(" and ").sort().join(" and ");

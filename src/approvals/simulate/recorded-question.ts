@@ -1,13 +1,13 @@
-// What the policy was asked, as the record keeps it: enough to ask another policy the same.
+// Writes a policy question to the audit log and reads it back, so that another policy can be asked the same.
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { Question } from "../../core/policy/policy.ts";
 
-/** Manifests are not part of a question (see `questionAbout`), so nothing that people hand in stands in it. */
+/** Manifests are not part of a question (see `questionAbout`), so it holds no content that people submit. */
 export function recordedQuestion(question: Question): JsonObject {
   return question as unknown as JsonObject;
 }
 
-/** null for records of before questions were kept, and for what is not one. */
+/** Returns null for old audit records without a question, and for anything that is not a question. */
 export function questionFrom(details: JsonObject): Question | null {
   const question = mapAt(details, "question");
   const isOne =

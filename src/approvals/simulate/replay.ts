@@ -1,4 +1,4 @@
-// What another policy would have decided on the requests of the record.
+// Replays the requests of the audit log against another policy and lists the decisions that differ.
 
 import type { GroupName } from "../../core/ids.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
@@ -15,12 +15,12 @@ import { questionFrom } from "./recorded-question.ts";
 export interface Replayed {
   readonly record: Pick<AuditRecord, "seq" | "at" | "request">;
   readonly command: string;
-  /** Who asked, for showing. */
+  /** The requester, for display. */
   readonly by: string;
   /** "allowed", "needs 2 of platform", "refused". */
   readonly was: string;
   readonly now: string;
-  /** Whose word it would be: the new decision's headline. */
+  /** The headline of the new decision. */
   readonly because: string;
   /** Fewer people would have been needed than were. */
   readonly isWeaker: boolean;
@@ -28,7 +28,7 @@ export interface Replayed {
 
 export interface Replay {
   readonly asked: number;
-  /** Records of before questions were kept, and of who was refused before it was known what about. */
+  /** Records without a question: old ones, and refusals made before the target was known. */
   readonly unknown: number;
   readonly differing: readonly Replayed[];
 }
@@ -72,14 +72,14 @@ export class Replaying {
   }
 }
 
-/** How a question came out: what was needed, and what the approvals had to be besides. */
+/** The outcome of a question: the approvals needed, and the further demands on them. */
 interface Outcome {
   readonly says: string;
-  /** null in records of before they were kept: then only the needs are compared. */
+  /** null for old records without demands. Then only the needs are compared. */
   readonly demands: readonly string[] | null;
 }
 
-/** What became of the question then; null for records that are not about one. Refusals by other parts are not the policy's. */
+/** The recorded outcome; null for records that are not policy decisions, such as refusals by other components. */
 function recorded({ code, details }: AuditRecord): Outcome | null {
   if (code === "request.created") {
     const needs = textAt(details, "needs");
@@ -114,8 +114,8 @@ function wordsOf({ says, demands }: Outcome): string {
 }
 
 /**
- * A smaller kind of no; among needs, fewer people in all, or a demand less. What two needs of as many people mean is for people to
- * judge.
+ * Weaker means a more lenient outcome, fewer approvers in total, or one demand less. People must judge two different
+ * needs of equal size.
  */
 function isWeaker(was: Outcome, now: Outcome): boolean {
   const [before, after] = [strength(was.says), strength(now.says)];
@@ -132,8 +132,8 @@ function people(words: string): number {
 }
 
 /**
- * Members that the new policy lists itself count as it lists them. Whom Slack or the IdP put into a group then is only known for
- * groups of that name.
+ * Members that the new policy lists count as listed. Past Slack or IdP membership is known only for groups of the same
+ * name.
  */
 function underGroupsOf(policy: Policy, question: Question): Question {
   // A policy that asked nothing about incidents recorded none.

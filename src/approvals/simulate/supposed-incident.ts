@@ -1,4 +1,4 @@
-// An incident as a case or a flag describes it, as the bot would know it.
+// Builds the incident facts for a simulation, from a policy test case or a command-line flag.
 
 import type { Question } from "../../core/policy/policy.ts";
 import type { SupposedIncident } from "../../core/policy/policy-case.ts";

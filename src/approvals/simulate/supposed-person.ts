@@ -1,4 +1,4 @@
-// Somebody as a case or a flag describes them, as the bot would know them.
+// Builds the person for a simulation, from a policy test case or a command-line flag.
 
 import { asGroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
@@ -12,7 +12,7 @@ export interface KnownPeople {
   readonly issuer: string | null;
 }
 
-/** Who has not signed in may be in any group of the provider that is not given: nobody is taken for no member of it. */
+/** For a person who has not signed in, every IdP group that is not given counts as unknown. */
 export function supposedAsker({ groups, issuer }: KnownPeople, person: SupposedPerson): Asker {
   const { userId = "", onCall = [], assurance = issuer === null ? "directory" : "linked" } = person;
   const isSignedIn = assurances.indexOf(assurance) >= assurances.indexOf("linked");

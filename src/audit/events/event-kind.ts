@@ -1,4 +1,4 @@
-// What an event's documentation consists of, and the pieces that the examples are made of.
+// The type that documents an audit event, and builders for its schema and examples.
 
 import { asHumanId, type RequestId } from "../../core/ids.ts";
 import { type Digest, digestOfText } from "../../core/json/digest.ts";
@@ -9,13 +9,13 @@ import type { AuditActor, AuditCode, AuditEvent } from "../../core/records/audit
 export type DetailSchema = JsonObject;
 
 export interface EventKind {
-  /** What each member of `details` means; members that are not named here may stand there too. */
+  /** The meaning of each member of `details`. Members that are not listed may appear too. */
   readonly details: Readonly<Record<string, DetailSchema>>;
-  /** Members that are always there when it went well. */
+  /** Members that are always present on success. */
   readonly required: readonly string[];
-  /** An example of it going well, or the code that says so. */
+  /** An example of success, or the code of the event that records success. */
   readonly success: AuditEvent | AuditCode;
-  /** An example of it being refused or failing, or the code that says so. Its details always hold `says`. */
+  /** An example of a refusal or failure, or the code of the event that records it. Its details always hold `says`. */
   readonly failure: AuditEvent | AuditCode;
 }
 
@@ -30,7 +30,7 @@ export const texts = (description: string): DetailSchema => ({
 });
 export const oneOf = (values: readonly string[], description: string): DetailSchema => ({ enum: values, description });
 
-/** In every failure form. */
+/** Present in every failure. */
 export const says = text("One sentence: why it was refused, or what went wrong.");
 export const refusal = text("The refusal's code (refusals.md).");
 
@@ -48,31 +48,31 @@ const ada: AuditActor = {
 
 type Part = Partial<AuditEvent> & Pick<AuditEvent, "code" | "details">;
 
-/** The bot's own deed, about no request. */
+/** An event by the bot itself, without a request. */
 export function byBot(part: Part): AuditEvent {
   const nothing = { actor: null, request: null, version: null, digest: null, channel: null };
   return { outcome: "ok", ...nothing, ...part };
 }
 
-/** What it does by itself in the name of an account. */
+/** An event by the bot in the name of a service account. */
 export function byAccount(part: Part): AuditEvent {
   const id = "account:reports";
   const actor = { ...ada, human: asHumanId(id), userId: id, name: "Reports", teamId: "", assurance: "linked" } as const;
   return byBot({ actor, channel: "C024BE91L", ...part });
 }
 
-/** The bot's deed about a request. */
+/** An event by the bot about a request. */
 export function ofRequest(part: Part): AuditEvent {
   const request = "r-4k7m2qx" as RequestId;
   return byBot({ request, version: 1, digest: sampleDigest, channel: "C024BE91L", ...part });
 }
 
-/** Somebody's deed about a request. */
+/** An event by a person about a request. */
 export function byPerson(part: Part): AuditEvent {
   return ofRequest({ actor: ada, ...part });
 }
 
-/** Somebody's deed before there is a request. */
+/** An event by a person, without a request. */
 export function byPersonAlone(part: Part): AuditEvent {
   return byBot({ actor: ada, channel: "C024BE91L", ...part });
 }

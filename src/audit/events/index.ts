@@ -1,4 +1,4 @@
-// Every event code with its schema and examples, and what is not recorded at all.
+// Lists every audit event code with its schema and examples, and the actions that are not recorded.
 
 import type { AuditCode } from "../../core/records/audit.ts";
 import type { EventKind } from "./event-kind.ts";
@@ -37,7 +37,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...breakGlassEvents,
 };
 
-/** What leaves no record. Whatever is not in this list does. */
+/** The actions that leave no audit record. All others do. */
 export const notRecorded = {
   health: "Health and readiness checks of the process.",
   metrics: "Reading the metrics.",

@@ -1,4 +1,4 @@
-// Events of asking people: rings, looks, delegations.
+// Audit events for notifying approvers, "I'm looking" marks and delegations.
 import {
   byPerson,
   byPersonAlone,

@@ -1,4 +1,4 @@
-// Events of the bot itself: its start and end, its policy and settings, its record and posts.
+// Audit events of the bot itself: start and stop, policy, settings, the audit log and its posts.
 import {
   byAccount,
   byBot,

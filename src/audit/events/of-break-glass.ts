@@ -1,4 +1,4 @@
-// Events of break-glass and of its reviews.
+// Audit events of break-glass and its reviews.
 import {
   byPerson,
   count,

@@ -1,4 +1,4 @@
-// Events of access reviews.
+// Audit events of access reviews.
 import {
   byBot,
   byPersonAlone,

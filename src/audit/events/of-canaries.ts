@@ -1,4 +1,4 @@
-// Events of a running canary. Its first step is its request's write, and its way back is an undo.
+// Audit events of a running canary. Its first step is recorded as its request's write, its rollback as an undo.
 import { type EventKind, ofRequest, text } from "./event-kind.ts";
 
 const canaryEvent = (code: `canary.${"step" | "stopped" | "passed"}`, says: string) =>

@@ -1,4 +1,4 @@
-// Events of an execution: claimed, each write before and after it is sent, read back, ended.
+// Audit events of an execution: the claim, each write before and after it is sent, verification and the end.
 import {
   count,
   type EventKind,

@@ -1,4 +1,4 @@
-// Events of access for a time: active, extended, handed over, taken away, gone.
+// Audit events of temporary access: activated, extended, handed over, ending and ended.
 import { byPerson, count, type EventKind, ofRequest, oneOf, sampleTime, says, text, textOrNull } from "./event-kind.ts";
 
 const role = text("The role, as the catalogue names it.");

@@ -1,4 +1,4 @@
-// Events of signing in: links of Slack accounts to subjects, from the asked-for link to its end.
+// Audit events of sign-in: linking Slack accounts to identity provider subjects, and unlinking them.
 import type { RequestId } from "../../core/ids.ts";
 import {
   byBot,

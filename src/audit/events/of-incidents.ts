@@ -1,4 +1,4 @@
-// Events of incidents. Each is an entry of the incident's timeline.
+// Audit events of incidents. Each is an entry of the incident's timeline.
 import type { EventKind } from "./event-kind.ts";
 import { byPersonAlone, text, yesOrNo } from "./event-kind.ts";
 

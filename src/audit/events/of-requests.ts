@@ -1,4 +1,4 @@
-// Events of a request's life before it runs.
+// Audit events of a request before it runs.
 import {
   byPerson,
   byPersonAlone,

@@ -1,4 +1,4 @@
-// Events of runbooks' runs and of schedules. Each names the request in which the procedure was approved.
+// Audit events of runbook runs and schedules. Each names the request in which the runbook was approved.
 import { byBot, byPersonAlone, count, type EventKind, oneOf, sampleTime, says, text } from "./event-kind.ts";
 
 const run = text("The run's id.");

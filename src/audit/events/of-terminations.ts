@@ -1,4 +1,4 @@
-// Events of an Argo CD sync that the bot stops because its request has ended.
+// Audit events of an Argo CD sync that the bot stops because its request has ended.
 import type { EventKind } from "./event-kind.ts";
 import { ofRequest, text } from "./event-kind.ts";
 

@@ -1,4 +1,4 @@
-// Events of the undo that ends a timed change, such as the fault of a drill.
+// Audit events of the undo that ends a temporary change, such as the fault of a drill.
 import type { EventKind } from "./event-kind.ts";
 import { ofRequest, text, yesOrNo } from "./event-kind.ts";
 

@@ -1,4 +1,4 @@
-// Events of votes: cast, refused, taken back, voided.
+// Audit events of votes: cast, refused, withdrawn and voided.
 import { assurances } from "../../core/person.ts";
 import {
   byPerson,

@@ -1,4 +1,4 @@
-// The event of an upgrade window. Its start is the `setting.changed` of its freeze.
+// The audit event that ends an upgrade window. Its start is the `setting.changed` of its freeze.
 import { type EventKind, ofRequest, text, texts } from "./event-kind.ts";
 
 const sample = { freeze: "up-4a7c21", moved: ["dev: control plane: v1.33.4 → v1.34.1"] };

@@ -1,4 +1,4 @@
-// The page of audit events in the docs, generated from the schemas and examples.
+// Generates the reference page of audit events from their schemas and examples.
 
 import { plainText } from "../../core/messages/plain-text.ts";
 import { type AuditCode, type AuditEvent, auditCodes } from "../../core/records/audit.ts";

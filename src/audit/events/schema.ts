@@ -1,4 +1,4 @@
-// The JSON Schema (2020-12) of an audit record, per event code.
+// Builds the JSON Schema (2020-12) of an audit record for each event code.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { assurances } from "../../core/person.ts";

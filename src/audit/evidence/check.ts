@@ -1,4 +1,5 @@
-// Checks a bundle with the public key alone: its signature, its records against the checkpoint, and its tables against its records.
+// Verifies an audit evidence bundle with only the public key.
+// Checks its signature, its records against the checkpoint, and its tables against its records.
 
 import { type Checkpoint, openCheckpoint } from "../checkpoint.ts";
 import { prunedLeaf } from "../entry.ts";

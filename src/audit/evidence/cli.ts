@@ -1,4 +1,4 @@
-// `countersign audit bundle` and `countersign audit check-bundle`.
+// Runs `countersign audit bundle` and `countersign audit check-bundle`, which write and verify evidence bundles.
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";

@@ -1,4 +1,4 @@
-// What a bundle holds: an excerpt of the log, the tables that follow from it, and a signed list of its files.
+// Defines the files of an evidence bundle: an audit log excerpt, tables derived from it, and a signed manifest.
 import { hash } from "node:crypto";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";

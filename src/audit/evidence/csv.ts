@@ -1,4 +1,4 @@
-// CSV (RFC 4180) in which no cell is a formula (OWASP, CSV injection).
+// Writes CSV (RFC 4180) in which no cell can be read as a formula (OWASP, CSV injection).
 
 /** The byte order mark makes Excel read UTF-8. */
 export function csvOf(rows: readonly (readonly string[])[]): Buffer {

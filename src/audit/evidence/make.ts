@@ -1,4 +1,4 @@
-// Makes the bundle of a period from a log that was verified first.
+// Verifies the audit log and builds the evidence bundle for a period.
 
 import { textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";

@@ -1,4 +1,5 @@
-// The tables of a bundle, from its records alone. The verifier computes them again, so any change here needs a new format.
+// Computes an evidence bundle's tables from its audit records alone.
+// The verifier computes them again, so any change here needs a new bundle format.
 
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { agentWords } from "../../core/records/agent.ts";
@@ -6,7 +7,7 @@ import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 
 type Rows = readonly (readonly string[])[];
 
-/** In ms: from this moment on, until before the other. */
+/** In ms. `from` is inclusive and `until` exclusive. */
 export interface EvidencePeriod {
   readonly from: number;
   readonly until: number;

@@ -1,9 +1,10 @@
-// A bundle's ZIP file. One that programs could read in different ways is refused, so an auditor sees what the verifier saw.
+// Packs and unpacks an evidence bundle's ZIP file.
+// A file that programs could read in different ways is refused, so an auditor sees what the verifier saw.
 import { Uint8ArrayReader, Uint8ArrayWriter, ZipReader, ZipWriter } from "@zip.js/zip.js";
 
 export type BundleFiles = ReadonlyMap<string, Buffer>;
 
-/** Unpacked. The library stops at a file that is larger than it says. */
+/** The maximum unpacked size. The library stops at a file that is larger than it declares. */
 const mostBytes = 2 ** 30;
 
 /** What macOS adds when it packs a folder. */

@@ -1,4 +1,4 @@
-// The archive: what is to be pruned, written where retention wants it, whole and flushed before anything is recorded of it.
+// Writes the records and requests that will be pruned to the archive, and flushes them before the pruning is logged.
 import { hash } from "node:crypto";
 import type { OldIncident, OldRequest } from "../../core/ports/pruning.ts";
 import type { StoredLine } from "../../core/ports/store.ts";
@@ -17,14 +17,14 @@ export interface ArchivedWords {
   readonly requests: Archived | null;
 }
 
-/** The archive does not take what is to go. */
+/** Thrown when the archive can't be written. */
 export class ArchiveUnwritable extends Error {
   override readonly name = "ArchiveUnwritable";
 }
 
 /**
- * The same words are written under the same names: doing it again does no more. The directory is not made: one that is not
- * mounted must not be taken for an empty one. Throws `ArchiveUnwritable`.
+ * Idempotent: the same content gets the same file names. Does not create the directory, so an unmounted one is not
+ * mistaken for an empty one. Throws `ArchiveUnwritable`.
  */
 export function archive(directory: string, words: Words): Promise<ArchivedWords> {
   return writingTo(directory, () => write(directory, words));

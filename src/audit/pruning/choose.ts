@@ -1,4 +1,4 @@
-// Which of the old records may lose their words: pure, and no for whatever is not certain.
+// Decides which old audit records and requests may be pruned. Pure, and keeps anything that is uncertain.
 
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -6,21 +6,24 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import { settingChanges } from "../../core/records/plan.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 
-/** What is alive, as of now. */
+/** The things that are still in use, whose records must be kept. */
 export interface Alive {
   /** Records of this time and later are kept. */
   readonly before: number;
   /** The digest of the policy in force. */
   readonly policy: string;
-  /** Requests that keep their document: all of theirs is kept with them. */
+  /** Requests that are still stored. All their records are kept. */
   readonly requests: ReadonlySet<RequestId>;
-  /** Names of freezes that people set and that stand. */
+  /** Names of the manual freezes that have not ended. */
   readonly freezes: ReadonlySet<string>;
   /** Agents may be halted for months, while pruning goes on. */
   readonly areAgentsHalted?: boolean;
 }
 
-/** A request that is over: whether its document may go. What it set and what still stands is known by it: who countersigned it, and why. */
+/**
+ * Whether an ended request may be deleted. It is kept while a setting that it made is in force, because it shows who
+ * approved that, and why.
+ */
 export function isDone(request: Request, alive: Omit<Alive, "requests">): boolean {
   if (request.endedAt === null || request.endedAt >= alive.before || awaitsFollowUp(request)) return false;
   return !settingChanges(request.plan.changes).some(
@@ -31,10 +34,10 @@ export function isDone(request: Request, alive: Omit<Alive, "requests">): boolea
   );
 }
 
-/** Without these nobody could say later why words lack, or why a log goes on that once did not. */
+/** These explain later why content is missing, or why a locked log continued. */
 const keptCodes: ReadonlySet<string> = new Set(["log.pruned", "checkpoint.refused"]);
 
-/** False for what is kept for ever, whatever is alive. */
+/** False for records that are kept forever. */
 export function mayEverGo({ code, details }: AuditRecord): boolean {
   return !keptCodes.has(code) && !(code === "setting.changed" && textAt(details, "setting") === "audit-log");
 }

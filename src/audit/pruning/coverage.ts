@@ -1,4 +1,4 @@
-// Holds missing words against recorded prunings, while a log is read: what none of them covers was taken away by somebody.
+// Checks that a signed pruning covers every audit record whose content is missing. Anything else is tampering.
 
 import { textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
@@ -21,17 +21,20 @@ export class Coverage {
   readonly #from: number;
   readonly #missing: [number, number][] = [];
   readonly #lawful: Pruning[] = [];
-  /** Signed with another key: they count once a person's acceptance of the change is read. */
+  /** Signed with another key. They count once a person's acceptance of the key change is read. */
   #former: Pruning[] = [];
 
-  /** `leafAt` knows the leaves of all records. Those before `from` are not read: what was pruned of them alone is taken as said. */
+  /**
+   * `leafAt` knows the leaves of all records. Records before `from` are not read, so the root of a pruning of only
+   * those is not checked.
+   */
   constructor(verifier: Verifier, leafAt: LeafAt, from = 0) {
     this.#verifier = verifier;
     this.#leafAt = leafAt;
     this.#from = from;
   }
 
-  /** Whether it is one that `read` is to be told of. */
+  /** Whether the record must be passed to `read`. */
   static concerns({ code }: AuditRecord): boolean {
     return code === "log.pruned" || code === "setting.changed";
   }
@@ -45,14 +48,14 @@ export class Coverage {
     return this.#lawful.filter(({ spans }) => countOf(without(spans, this.#missing)) < countOf(spans));
   }
 
-  /** A record without words was read. */
+  /** Notes that a record without content was read. */
   lacks(seq: number): void {
     const open = this.#missing.at(-1);
     if (open !== undefined && open[1] === seq - 1) open[1] = seq;
     else this.#missing.push([seq, seq]);
   }
 
-  /** A whole record was read; why it cannot be what it says that it is, or null. */
+  /** Takes a full record. Returns why it is an invalid pruning, or null. */
   async read(record: AuditRecord): Promise<Uncovered | null> {
     if (record.code === "setting.changed" && textAt(record.details, "setting") === "audit-log") this.#accept();
     const pruning = readPruning(record);
@@ -69,12 +72,12 @@ export class Coverage {
     return null;
   }
 
-  /** To be asked at the end, since a pruning stands after what it took: the first missing record that none covers, or null. */
+  /** The first pruned record that no pruning covers, or null. Call it at the end: a pruning comes after its records. */
   uncovered(): Uncovered | null {
     return this.#outside(this.#lawful);
   }
 
-  /** The same, as if what another key signed counted: whether it does is a person's to decide. */
+  /** The same, but prunings signed with another key count too. A person decides whether they really do. */
   uncoveredByAny(): Uncovered | null {
     return this.#outside([...this.#lawful, ...this.#former]);
   }
@@ -93,7 +96,7 @@ export class Coverage {
     return { seq, why: `Entry ${seq} has no content, and no recorded and signed pruning covers it` };
   }
 
-  /** A person decided that the log goes on as it stands, with another key: what the former one signed stays lawful. */
+  /** A person accepted the log with a new key, so prunings signed with the former key stay valid. */
   #accept(): void {
     this.#lawful.push(...this.#former);
     this.#former = [];

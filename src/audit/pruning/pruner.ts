@@ -1,4 +1,4 @@
-// Carries retention out: chooses, archives, records, waits for the checkpoint over the record, and only then takes words away.
+// Applies retention to the audit log: selects, archives, logs the pruning, awaits its checkpoint, then deletes.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -23,14 +23,14 @@ export interface PrunerSettings {
   readonly signer: Signer;
   readonly clock: Clock;
   readonly log: Log;
-  /** The record, and its line in the audit channel. */
+  /** Appends the record, and its line in the audit channel. */
   readonly append: (tx: Tx, event: AuditEvent) => Promise<AuditRecord>;
-  /** As it was accepted last; null: everything is kept for ever. */
+  /** The retention that was last accepted; null keeps everything forever. */
   readonly retention: () => (Retention & { readonly archive: string | null }) | null;
   readonly policyDigest: () => string;
-  /** Names of freezes that people set and that stand. */
+  /** Names of the manual freezes that have not ended. */
   readonly freezes: () => Promise<ReadonlySet<string>>;
-  /** Why nothing may be changed now, or null. */
+  /** Why changes are refused now, or null. */
   readonly sealedBecause: () => Promise<Refusal | null>;
 }
 
@@ -38,9 +38,9 @@ export interface Pruned {
   readonly kind: "pruned";
   readonly records: number;
   readonly requests: number;
-  /** Rows of what else was over. */
+  /** The number of other expired rows. */
   readonly others: number;
-  /** The numbers of the records that say so. */
+  /** The sequence numbers of the `log.pruned` records. */
   readonly under: readonly number[];
 }
 
@@ -58,7 +58,7 @@ export class Pruner {
     this.#settings = settings;
   }
 
-  /** What would go now; changes nothing. */
+  /** Counts what would be pruned now; changes nothing. */
   async wouldGo(): Promise<Pruned | Kept> {
     const choosing = await this.#choosing();
     if ("kind" in choosing) return choosing;
@@ -67,7 +67,7 @@ export class Pruner {
     return { ...counted, under: [] };
   }
 
-  /** Finishes what was recorded and not done to its end. */
+  /** Finishes prunings that were logged but not completed. */
   async finish(signal: AbortSignal): Promise<Kept | null> {
     return this.#saying(async () => {
       const { store, sealedBecause } = this.#settings;
@@ -80,8 +80,8 @@ export class Pruner {
   }
 
   /**
-   * Finishes what was begun before, then prunes what is old enough. Doing it twice does no more. A record that was altered, and an
-   * archive that takes nothing, are recorded; throws when the store or the checkpoint is not there, to be tried again.
+   * Finishes earlier prunings, then prunes what is old enough. Idempotent. An altered record or an unwritable archive
+   * is logged in the audit log. Throws if the store or the checkpoint is unavailable, so that it is retried.
    */
   async prune(signal: AbortSignal): Promise<Pruned | Kept> {
     return (await this.finish(signal)) ?? (await this.#saying(() => this.#begin(signal)));
@@ -103,7 +103,7 @@ export class Pruner {
     return { ...counted, under };
   }
 
-  /** Only once every word that was chosen on the way is gone. */
+  /** Saves the progress. Call it only after all selected content is deleted. */
   async #remember({ retention, tree, now, reading }: Choosing): Promise<void> {
     if (retention.recordsMs === null) return;
     const { store } = this.#settings;
@@ -121,7 +121,7 @@ export class Pruner {
     const kept = retention();
     if (kept === null) return nothingToPrune;
     const proving = await this.#settings.checkpointer.proving();
-    // After it: the log is looked at anew then.
+    // After `proving`, which checks the log again.
     const sealed = await sealedBecause();
     if (sealed !== null) return { kind: "kept", why: sealed.message };
     if (proving === null) return notVouched;
@@ -134,7 +134,7 @@ export class Pruner {
     return { store, retention: kept, alive, now, tree, vouched: signed.size, reading };
   }
 
-  /** Durable when it resolves; no word has gone yet. */
+  /** Durable when it resolves. No content is deleted yet. */
   async #record({ lines, requests, others }: Chosen): Promise<number> {
     const { store, signer, append, retention, policyDigest } = this.#settings;
     const { archive: directory = null, requestsMs = 0, recordsMs = null } = retention() ?? {};
@@ -156,7 +156,7 @@ export class Pruner {
     };
     const spans = spansOf(lines.map(({ seq }) => seq));
     const named = requests.map(({ id }) => id);
-    // Each of them was held against the tree when it was chosen.
+    // Each of them was checked against the tree when it was selected.
     const leaves = new Map(lines.map(({ seq, line }) => [seq, leafHash(line)]));
     const leafAt = (seq: number): Buffer => leaves.get(seq) ?? notChosen(seq);
     const details = pruningDetails({ spans, requests: named, leafAt, reasons }, signer);
@@ -168,7 +168,7 @@ export class Pruner {
     });
   }
 
-  /** What a person must mend is said in the record, once. */
+  /** Writes a problem that a person must fix to the audit log, once. */
   async #saying<T>(work: () => Promise<T>): Promise<T | Kept> {
     const { store, append } = this.#settings;
     try {
@@ -182,7 +182,10 @@ export class Pruner {
     }
   }
 
-  /** Once a checkpoint outside vouches for the record; throws while none does, and the next try goes on from there. */
+  /**
+   * Deletes the content once an external checkpoint covers the pruning's record. Throws until then; the next try
+   * resumes here.
+   */
   async #finish(seq: number, signal: AbortSignal): Promise<void> {
     const { store, checkpointer, signer, clock, log, sealedBecause } = this.#settings;
     const proving = await checkpointer.proving();
@@ -202,7 +205,7 @@ export class Pruner {
     log.info("content of old audit log entries deleted", { under: seq, requests: requests.length });
   }
 
-  /** The key was changed in between: what is left of it is chosen again, and signed by the key of now. */
+  /** The key changed in between. The remainder is selected again and signed with the current key. */
   async #giveUp(seq: number, key: string): Promise<void> {
     const { store, clock, log } = this.#settings;
     log.warn("a pruning signed with another key is not finished", { record: seq, key });

@@ -1,9 +1,10 @@
-// How far earlier prunings came in the log, so that the next one does not read it from its start: a hint, believed only where it fits.
+// Remembers how far earlier prunings got in the audit log, so that the next need not start from the beginning.
+// This is a hint, trusted only if it matches the log.
 import { type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { BlockTree } from "../block-tree.ts";
 import { parseSpans, type Span, spansOf, spanText } from "./spans.ts";
 
-/** Of the records before `to`, these are the ones that have their words and may lose them one day. */
+/** `kept` lists the records before `to` that still have their content and may be pruned later. */
 export interface Reached {
   readonly to: number;
   readonly kept: readonly Span[];
@@ -12,21 +13,22 @@ export interface Reached {
 }
 
 export interface Standing {
-  /** The log as it was checked against the checkpoint outside. */
+  /** The log as verified against the external checkpoint. */
   readonly tree: BlockTree;
-  /** `NAME+ID` of the key of now. */
+  /** `NAME+ID` of the current key. */
   readonly key: string;
   readonly now: number;
 }
 
-/** So often it is read whole all the same: whatever was overlooked lasts no longer. */
+/** The whole log is still read this often, so nothing overlooked stays longer. */
 const wholeEveryMs = 30 * 86_400_000;
-/** What is kept is alive, and that is little; were it more, the reading begins earlier. */
+/** Few records are kept, since only those in use are. With more spans than this, the next scan starts earlier. */
 const mostSpans = 1_000;
 
 /**
- * Null where it is of another log, another key, or of too long ago: then the log is read from its start. One that somebody made up can
- * have words stay for a month at most, and none go: each record is looked at, and held against the tree, before it does.
+ * Returns null if the progress is for another log or key, or too old; then the log is read from its start. Forged
+ * progress can delay pruning by a month at most, and can't delete anything: each record is checked against the tree
+ * first.
  */
 export async function reachedIn(kept: Json | null, { tree, key, now }: Standing): Promise<Reached | null> {
   const to = numberAt(kept, -1, "to");
@@ -47,7 +49,7 @@ async function rootAt(tree: BlockTree, size: number): Promise<string> {
   return `sha256:${(await tree.rootAt(size)).toString("hex")}`;
 }
 
-/** One reading of the log: over what is known to have no words left it goes without looking. */
+/** One scan of the log. It skips ranges that are known to have nothing left to prune. */
 export class Reading {
   readonly #before: Reached | null;
   readonly #now: number;
@@ -67,17 +69,17 @@ export class Reading {
     return Math.max(seq, first - 1);
   }
 
-  /** Whether all that earlier prunings looked at is behind it: only then can nothing old follow. */
+  /** Whether the scan has passed everything that earlier prunings saw. Only then can no old record follow. */
   isPast(seq: number): boolean {
     return seq + 1 >= (this.#before?.to ?? 0);
   }
 
-  /** These have their words, stay now, and may go one day. */
+  /** Notes records that keep their content now and may be pruned later. */
   keeps(seqs: readonly number[]): void {
     for (const seq of seqs) this.#kept.push(seq);
   }
 
-  /** It went up to that record, which was not looked at. */
+  /** Notes that the scan stopped before record `to`. */
   ended(to: number): void {
     this.#to = to;
   }

@@ -1,4 +1,4 @@
-// What a recorded pruning says, and its own signature: nobody without the log's key can make a removal lawful.
+// Builds, signs and parses `log.pruned` records. Only the audit log's key can make a removal valid.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -8,11 +8,11 @@ import { Frontier } from "../tree-verify.ts";
 import { countOf, numbersIn, parseSpans, type Span, spanText } from "./spans.ts";
 
 export interface Pruning {
-  /** The number of the record that says so. */
+  /** The sequence number of the `log.pruned` record. */
   readonly seq: number;
   readonly spans: readonly Span[];
   readonly requests: readonly string[];
-  /** What else was over before then goes too; null: none of it. */
+  /** Other rows that expired before this time are deleted too; null for none. */
   readonly othersBefore: number | null;
   /** Over the leaves of the pruned records alone, in their order (RFC 9162): `sha256:` and hex. */
   readonly root: string;
@@ -20,7 +20,7 @@ export interface Pruning {
   readonly key: string;
 }
 
-/** What a pruning says besides what it takes: why, under which policy, and where the words are now. */
+/** Further details of a pruning: why, under which policy, and where the content is archived. */
 export type PruningReasons = JsonObject;
 
 /** The details of a `log.pruned`. */
@@ -46,7 +46,7 @@ export function pruningDetails(
   return { ...unsigned, signature: note.trimEnd().slice(note.trimEnd().lastIndexOf(" ") + 1) };
 }
 
-/** What a record of a pruning says, or why it says nothing that counts. `null` for a record that is no pruning. */
+/** Parses a pruning's record, or says why it is invalid. Returns null for any other record. */
 export function readPruning(record: AuditRecord): Pruning | { readonly wrong: string } | null {
   if (record.code !== "log.pruned" || record.outcome !== "ok") return null;
   const { details } = record;
@@ -77,7 +77,7 @@ export function rootText(frontier: Pick<Frontier, "root">): string {
   return `sha256:${frontier.root().toString("hex")}`;
 }
 
-/** Its first line is no log's name, so that it can be taken for no checkpoint. */
+/** The first line is not a log's name, so the text can't be mistaken for a checkpoint. */
 function textOf(unsigned: JsonObject, logName: string): string {
   return `countersign.dev/pruning/v1\n${logName}\n${canonicalJson(unsigned)}\n`;
 }

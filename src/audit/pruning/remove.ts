@@ -1,4 +1,4 @@
-// The words of a recorded pruning, taken away: in small batches, and as often as it takes.
+// Deletes the content that a logged pruning names, in small batches that are safe to repeat.
 
 import type { RequestId } from "../../core/ids.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
@@ -11,7 +11,7 @@ import { prunedLine, prunedSeq } from "../entry.ts";
 import { mustBeLeaf } from "./select.ts";
 import { numbersIn, type Span } from "./spans.ts";
 
-/** So many rows of one transaction: whoever waits to write waits for no more than these. */
+/** Rows per transaction, so that other writers never wait long. */
 const batch = 100;
 
 export interface Removal {
@@ -24,7 +24,7 @@ export interface Removal {
   readonly signal: AbortSignal;
 }
 
-/** False when it was aborted in between. Throws `Altered` before any word of a record goes that is not the one recorded. */
+/** Returns false if aborted. Throws `Altered` before it deletes a record that differs from the logged one. */
 export async function remove(removal: Removal): Promise<boolean> {
   for (const numbers of inBatches([...numbersIn(removal.spans)])) {
     if (removal.signal.aborted) return false;

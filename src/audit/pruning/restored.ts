@@ -1,4 +1,4 @@
-// A log with its pruned words put back from an archive: where a line fits the leaf that stands there, and nowhere else.
+// Restores pruned audit records from an archive. An archived line is used only if it matches the record's leaf.
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { prunedLine, prunedSeq } from "../entry.ts";
@@ -41,7 +41,7 @@ class Archive {
     this.#files = files;
   }
 
-  /** The line that the record was, or null: nothing in an archive is believed that the leaf does not prove. */
+  /** Returns the record's original line, or null. Only a line that the leaf proves is trusted. */
   async lineOf(seq: number, pruned: string): Promise<string | null> {
     for (const { name, first, last } of this.#files) {
       if (seq < first || seq > last) continue;
@@ -51,7 +51,7 @@ class Archive {
     return null;
   }
 
-  /** By what each would have become. */
+  /** Keyed by the stub that each line would become. */
   async #linesOf(name: string): Promise<ReadonlyMap<string, string>> {
     const open = this.#open.get(name);
     if (open !== undefined) return open;

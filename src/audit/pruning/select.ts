@@ -1,4 +1,4 @@
-// What prunings would take: read from the store, page by page, and held against the checked tree before anything is said of it.
+// Selects the requests and audit records to prune, page by page, and checks each record against the verified tree.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { Leftovers, OldRequest } from "../../core/ports/pruning.ts";
@@ -11,7 +11,7 @@ import { leafHash } from "../tree.ts";
 import { type Alive, isDone, mayEverGo, mayGo } from "./choose.ts";
 import type { Reading } from "./reached.ts";
 
-/** The spans after which words go; null: never. */
+/** How long content is kept; null means forever. */
 export interface Retention {
   readonly requestsMs: number;
   readonly recordsMs: number | null;
@@ -22,14 +22,14 @@ export interface Choosing {
   readonly retention: Retention;
   readonly alive: Omit<Alive, "before" | "requests">;
   readonly now: number;
-  /** The log as it was checked, and how many records of it a checkpoint outside vouches for. */
+  /** The verified log, and how many of its records an external checkpoint covers. */
   readonly tree: BlockTree;
   readonly vouched: number;
   /** Knows where earlier prunings ended, and afterwards where this one did. */
   readonly reading: Reading;
 }
 
-/** What one pruning takes: requests, or records, or what else is over. */
+/** The content of one pruning: requests, or records, or other expired rows. */
 export interface Chosen {
   readonly requests: readonly OldRequest[];
   readonly lines: readonly StoredLine[];
@@ -38,12 +38,12 @@ export interface Chosen {
 
 const none: Chosen = { requests: [], lines: [], others: null };
 
-/** In one pruning: its record stays readable, and its words are in memory at once. */
+/** Limits for one pruning. Its record must stay readable, and its content is in memory all at once. */
 const mostRequests = 500;
 const mostRecords = 5_000;
 const page = 500;
 
-/** Requests first: with them the last goes that holds their records. Throws `Altered`. */
+/** Requests come first, because a stored request keeps its records. Throws `Altered`. */
 export async function* choose(of: Choosing): AsyncGenerator<Chosen> {
   const going = new Set<RequestId>();
   for await (const requests of oldRequests(of)) {
@@ -97,7 +97,7 @@ interface Page {
   readonly chosen: readonly StoredLine[];
   /** The number of its last record. */
   readonly last: number;
-  /** Nothing that may go comes after it. */
+  /** Nothing prunable comes after it. */
   readonly isLast: boolean;
 }
 
@@ -106,7 +106,7 @@ interface Going {
   readonly before: number;
 }
 
-/** The page after a record, as the reading remembers it too. */
+/** Reads the page after a record, and notes it in the scan. */
 async function look(of: Choosing, after: number, { going, before }: Going): Promise<Page> {
   const { store, vouched, reading } = of;
   const stored = await store.audit.lines({ afterSeq: after, limit: page });
@@ -141,7 +141,7 @@ async function among(
   return chosen.map(({ stored }) => stored);
 }
 
-/** Throws `Altered` when the line is not what the tree, which was checked against the checkpoint outside, has there. */
+/** Throws `Altered` if the line differs from the tree, which was verified against the external checkpoint. */
 export async function mustBeLeaf(tree: BlockTree, { seq, line }: StoredLine): Promise<Buffer> {
   const leaf = leafHash(line);
   if (leaf.equals(await tree.leafAt(seq))) return leaf;

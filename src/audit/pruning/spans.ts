@@ -1,4 +1,4 @@
-// Numbers of records as spans, first and last of each: how a pruning names what it took.
+// Ranges of audit record numbers (first and last), which a pruning uses to name its records.
 export type Span = readonly [first: number, last: number];
 
 /** Of numbers in ascending order. */
@@ -20,7 +20,7 @@ export function* numbersIn(spans: readonly Span[]): Generator<number> {
   for (const [first, last] of spans) for (let number = first; number <= last; number += 1) yield number;
 }
 
-/** What of some spans, in ascending order, is not in the others, whose order does not matter. */
+/** Subtracts `others`, in any order, from `spans`, which must be ascending. */
 export function without(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
   const sorted = others.toSorted(([one], [other]) => one - other);
   const left: Span[] = [];

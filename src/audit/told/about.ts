@@ -1,4 +1,4 @@
-// The names that records are about: what people may search them by.
+// Extracts the names by which audit records can be searched: people, verbs, objects, results and more.
 
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
@@ -13,7 +13,7 @@ const shortKinds: Readonly<Record<string, string>> = {
   ...{ rs: "replicaset", sa: "serviceaccount", sts: "statefulset", svc: "service" },
 };
 
-/** How a request stands, in the words that people look for. */
+/** The search keywords for each request state. */
 const results: Readonly<Record<string, readonly string[]>> = {
   ...{ planned: ["waiting"], pending: ["waiting"], approved: ["approved"], executing: ["running"] },
   ...{ verifying: ["running"], done: ["done"], failed: ["failed"], unconfirmed: ["unconfirmed"], unknown: ["unknown"] },

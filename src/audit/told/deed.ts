@@ -1,4 +1,4 @@
-// What people did, one sentence each: a request with its votes and its end, or a record that stands alone.
+// Summarizes an action in the audit log in one sentence: a request with its votes and end, or a single record.
 
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -9,7 +9,7 @@ import { endWords, stateOf } from "./of-executions.ts";
 import { listed, lowerFirst, type Names, quoted, saidIn, say } from "./say.ts";
 import { clauseOf } from "./sentence.ts";
 
-/** Records that tell of no deed by themselves: steps on the way, and what the bot does all day. */
+/** Records that are not actions by themselves: intermediate steps and the bot's routine work. */
 const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
   ...(["bot.started", "bot.stopped", "read.batch", "request.dry-run", "request.posted", "approvers.asked"] as const),
   ...(["look.started", "look.ended", "vote.refused", "execution.claimed", "execution.verified"] as const),
@@ -24,20 +24,20 @@ const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
   ] as const),
 ]);
 
-/** Of the steps, those that are deeds where no request stands behind them. */
+/** The steps that do count as actions if they belong to no request. */
 const alone: ReadonlySet<AuditCode> = new Set<AuditCode>(["setting.changed", "breakglass.refused"]);
 
 export const isDeed = (record: AuditRecord): boolean =>
   !steps.has(record.code) || (record.request === null && alone.has(record.code));
 
 export interface Deed {
-  /** Of its first record. */
+  /** The time of its first record. */
   readonly at: number;
   readonly request: RequestId | null;
   readonly records: readonly AuditRecord[];
 }
 
-/** Where a request stands by its records; null for what is no request. */
+/** A request's state according to its records; null if they are not about a request. */
 export function stateBy(records: readonly AuditRecord[]): RequestState | null {
   let state: RequestState | null = null;
   for (const record of records) state = after(record) ?? state;

@@ -1,4 +1,4 @@
-// Sentences about the bot itself: its start and end, its policy, settings, posts and log.
+// Sentences for the audit events of the bot itself: start and stop, policy, settings, posts and the log.
 
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";

@@ -1,4 +1,5 @@
-// Sentences about access reviews. They name items by id: who has which access is for reviewers and auditors.
+// Sentences for the audit events of access reviews.
+// They name items by id, because only reviewers and auditors may see who has which access.
 
 import { textAt } from "../../core/json/json.ts";
 import { quoted, saidIn, say } from "./say.ts";

@@ -1,4 +1,4 @@
-// Sentences about a running canary.
+// Sentences for the audit events of a running canary.
 
 import { saidIn } from "./say.ts";
 import type { Telling } from "./telling.ts";

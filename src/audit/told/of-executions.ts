@@ -1,4 +1,4 @@
-// Sentences about what the bot did: executions, their writes, break-glass and its reviews.
+// Sentences for the audit events of executions, their writes, break-glass and its reviews.
 
 import { textAt } from "../../core/json/json.ts";
 import { code, type Text } from "../../core/messages/message.ts";
@@ -8,7 +8,7 @@ import type { RequestState } from "../../core/records/request.ts";
 import { quoted, saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";
 
-/** How a request ended, or what it waits for, after "it". */
+/** The verb for a write, by its recorded message. */
 const deeds: ReadonlyMap<string, string> = new Map([
   ["Deleted", "deleted"],
   ["started", "started"],

@@ -1,4 +1,4 @@
-// Sentences about incidents.
+// Sentences for the audit events of incidents.
 
 import { textAt } from "../../core/json/json.ts";
 import { quoted, saidIn, say } from "./say.ts";

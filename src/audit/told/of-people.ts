@@ -1,4 +1,4 @@
-// Sentences about access for a time, delegations and signing in.
+// Sentences for the audit events of temporary access, delegations and sign-in.
 
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// Sentences about requests and the votes on them.
+// Sentences for the audit events of requests and votes.
 import { listAt, textAt } from "../../core/json/json.ts";
 import { code } from "../../core/messages/message.ts";
 import { lowerFirst, moment, quoted, saidIn, say } from "./say.ts";

@@ -1,4 +1,4 @@
-// Sentences about runbooks' runs and about schedules.
+// Sentences for the audit events of runbook runs and schedules.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { saidIn, say } from "./say.ts";
 import type { Telling } from "./telling.ts";

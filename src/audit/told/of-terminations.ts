@@ -1,4 +1,4 @@
-// Sentences about an Argo CD sync that the bot stops.
+// Sentences for the audit events of an Argo CD sync that the bot stops.
 
 import { saidIn } from "./say.ts";
 import type { Telling } from "./telling.ts";

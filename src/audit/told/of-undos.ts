@@ -1,4 +1,4 @@
-// Sentences about the undo of a timed change.
+// Sentences for the audit events of undoing a temporary change.
 
 import { saidIn } from "./say.ts";
 import type { Telling } from "./telling.ts";

@@ -1,4 +1,4 @@
-// Sentences about records: people by name, times as times, and other people's words as they are.
+// Building blocks for sentences about audit records: names of people, times, lists and quotations.
 
 import { accountPrefix } from "../../core/account.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
@@ -27,8 +27,8 @@ export function listed(all: readonly (Span | Text)[]): Text {
 }
 
 /**
- * What people are called: as the log itself named them when they did something, else as Slack shows their id. Names mention
- * nobody, so an answer that many read calls nobody.
+ * Maps user ids to the names in the audit log, or else to Slack's display of the id. Names are not mentions, so an
+ * answer that many people read notifies nobody.
  */
 export class Names {
   readonly #byId = new Map<string, string>();
@@ -63,7 +63,7 @@ export class Names {
   }
 }
 
-/** In quotation marks, after a blank; nothing where nothing was said. */
+/** Returns the text in quotation marks, after a space; "" if it is empty. */
 export function quoted(words: Json | undefined): string {
   return typeof words === "string" && words.trim() !== "" ? ` (“${words.trim()}”)` : "";
 }

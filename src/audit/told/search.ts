@@ -1,4 +1,4 @@
-// Looking things up in the record: by request, by event code, and by the names that deeds are about.
+// Searches the audit log by request, by event code, and by the names of people, verbs and objects.
 
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -13,9 +13,9 @@ import { clauseOf, sentence } from "./sentence.ts";
 
 export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
 
-/** Records are read by so many, the newest first. */
+/** Records per page, newest first. */
 const page = 500;
-/** So many are looked at for one answer to a person who waits. */
+/** The maximum number of records scanned for one interactive search. */
 const mostLooked = 50_000;
 /** No request has more. */
 const wholeRequest = 100_000;
@@ -68,7 +68,7 @@ async function story(list: ListRecords, request: RequestId, question: AuditQuest
     : { kind: "story", rows, isMore: false, lookedBackTo: null };
 }
 
-/** That a write is about to happen matters only where nothing says how it went. */
+/** Hides the claim, and a write's intent if a later record gives its outcome. */
 const isSaidLater = (record: AuditRecord, later: readonly AuditRecord[]): boolean =>
   record.code === "execution.claimed" ||
   (record.code === "write.intended" &&
@@ -117,7 +117,7 @@ class Search {
     };
   }
 
-  /** Of a search for requests alone: what else was asked for may leave one out that there is. */
+  /** The requested ids without records. Only for a search by request alone: other filters may hide one that exists. */
   #without(): readonly RequestId[] {
     const { requests, codes, names } = this.#wanted;
     return codes.length > 0 || names.length > 0 ? [] : requests.filter((request) => !this.#seen.has(request));
@@ -134,7 +134,7 @@ class Search {
     });
   }
 
-  /** A request is looked at whole, whichever of its records were met. */
+  /** Loads all records of a request, whichever of them matched. */
   async #take(records: readonly AuditRecord[]): Promise<void> {
     this.#names.learn(records.toReversed());
     const ids = new Set(

@@ -1,4 +1,4 @@
-// One plain sentence for each record.
+// Turns an audit record into one plain sentence.
 
 import type { Span, Text } from "../../core/messages/message.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
@@ -41,7 +41,7 @@ export function clauseOf(record: AuditRecord, names: Names): Text {
   return [says === "" ? not : `${not}: ${says}`];
 }
 
-/** As people read it: other people's words can't hide or reorder anything in it. */
+/** Capitalizes and ends the clause. Control characters in other people's text can't hide or reorder anything. */
 export function sentence(clause: Text): Text {
   const [first, ...rest] = clause.map(shown);
   const begun = typeof first === "string" ? `${first.slice(0, 1).toUpperCase()}${first.slice(1)}` : first;

@@ -1,14 +1,14 @@
-// How one kind of record is told: as it went, and as it did not.
+// The type of the sentence templates for one audit event code: one for success and one for failure.
 
 import type { Text } from "../../core/messages/message.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Names } from "./say.ts";
 
-/** A sentence without its full stop, beginning with a small letter where that is no name. */
+/** A sentence without its full stop, starting in lower case unless it starts with a name. */
 export type Tell = (record: AuditRecord, names: Names) => Text;
 
 export interface Telling {
   readonly did: Tell;
-  /** Of a record that is refused or failed: the whole sentence, or how it begins before what the bot said about it. */
+  /** For a refused or failed record: the whole sentence, or the text that goes before the recorded message. */
   readonly not: Tell | string;
 }

@@ -1,4 +1,4 @@
-// What the plans of all verbs on Rollouts share: their rights, their goal, and the reasons not to go on.
+// Shared code of the verbs that change an Argo Rollout: RBAC rules, the goal, and preconditions.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
@@ -15,7 +15,7 @@ import { meaningFor } from "../../kubernetes/normalise.ts";
 
 export const patchRollouts: AccessRule = { group: "argoproj.io", resource: "rollouts", verbs: ["patch"] };
 
-/** Argo's own roles let nobody who only views get the subresource. Recovery patches the object. */
+/** Argo's own view roles do not allow `get` on the subresource. Recovery patches the object. */
 export const patchRolloutStatus: readonly AccessRule[] = [
   patchRollouts,
   { group: "argoproj.io", resource: "rollouts", subresource: "status", verbs: ["get", "patch"] },
@@ -25,7 +25,7 @@ export function goalOf({ ref }: Live, expected: RolloutExpected): Goal {
   return { kind: "status", object: ref, judge: argoRollout.name, expected };
 }
 
-/** An older verb on the same object, with the target written as rules on `args` see it. */
+/** The equivalent workload verb on the same object, with the target written as rules on `args` see it. */
 export function olderVerb(verb: "resume" | "rollback", { ref }: Live, args: Invocation["args"] = {}): Invocation {
   const target = exactName(ref);
   return { verb, args: { target, ...args } };
@@ -38,7 +38,10 @@ export function movedOn(live: Live): Refusal {
   return refuse("plan-drifted", says, seeState(live));
 }
 
-/** A new digest is not enough: a request that needs no approval would be planned again, and act on the next step. */
+/**
+ * Refuses if the Rollout moved on since the request. A new digest is not enough: a request that needs no approval would
+ * be replanned and act on the next step.
+ */
 export function whyNotAsApproved(live: Live, { approved = [] }: Asking, changed = live): Refusal | null {
   const [change] = objectChanges(approved);
   if (change === undefined) return null;
@@ -58,7 +61,7 @@ export function whyPaused({ object, ref }: Live): Refusal | null {
   return refuse("paused", `Somebody paused ${typedName(ref)}.`, `First type \`/ops resume ${typedName(ref)}\``);
 }
 
-/** A status that is out of date describes another step or template than the one that would go ahead. */
+/** Refuses until the controller has seen the last change. An outdated status describes another step or template. */
 export function whyUnseen(live: Rollout): Refusal | null {
   const { object, workload } = live;
   const isTemplateSeen =

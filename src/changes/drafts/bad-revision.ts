@@ -1,4 +1,4 @@
-// The risk of going to a revision that failed or was rolled back.
+// Builds the risk fact for a move to a revision that failed or was rolled back.
 import type { RiskFact } from "../../core/policy/risk.ts";
 
 /** `problem` follows the revision in a sentence: "was rolled back". */

@@ -1,4 +1,4 @@
-// The exact calls of changes to one object.
+// Helpers that build the exact patch call for one Kubernetes object, and the draft of a plan.
 import type { JsonObject } from "../../core/json/json.ts";
 import { fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
@@ -45,7 +45,7 @@ export function statusPatchOf(live: Live, status: JsonObject, unchanged: readonl
   return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };
 }
 
-/** For a call that only sets the object going: a change of these fields after the request needs a new approval. */
+/** For a call that only triggers the object: if these fields change after the request, it needs a new approval. */
 export const boundTo = (change: ObjectChange, ...fields: readonly string[]): ObjectChange => ({
   ...change,
   bound: { fields },
@@ -53,12 +53,12 @@ export const boundTo = (change: ObjectChange, ...fields: readonly string[]): Obj
 
 export type DraftParts = Pick<Draft, "title" | "changes" | "goals" | "undo"> & Partial<Draft>;
 
-/** A draft with what most verbs leave empty. */
+/** Builds a draft, with defaults for the fields that most verbs leave empty. */
 export function draft(parts: DraftParts): Draft {
   return { risks: [], observations: [], notes: [], verifyWithinMs: rolloutWithinMs, followUp: null, ...parts };
 }
 
-/** What a person calls the object in a sentence: `checkout in shop on production`. */
+/** Formats an object for a sentence: `checkout in shop on production`. */
 export function spoken(object: ObjectRef): string {
   const place = object.namespace === null ? "" : ` in ${object.namespace}`;
   return `${object.name}${place} on ${object.cluster}`;

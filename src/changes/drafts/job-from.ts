@@ -1,4 +1,5 @@
-// A CronJob's job, as kubectl create job --from makes it (kubectl pkg/cmd/create/create_job.go).
+// Plans a Job from a CronJob, as `kubectl create job --from` does.
+// Source: kubectl pkg/cmd/create/create_job.go.
 
 import { listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// How a change of a pod template is read back: by its rollout where Kubernetes rolls it out by itself.
+// Chooses the goal for a pod template change: a finished rollout, unless Kubernetes will not roll it out.
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
@@ -24,13 +24,13 @@ export function heldBack(object: KubeObject): string | null {
 }
 
 /**
- * A set that makes its pods in order waits for a broken one to become ready before it replaces it, also where the change would mend
- * it (kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback").
+ * Warns that an ordered StatefulSet waits for a broken pod to become ready before it replaces it, even if the change
+ * would fix the pod (kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback").
  */
 function stuckNotes(object: KubeObject): readonly string[] {
   const isOrdered =
     textAt(object, "kind") === "StatefulSet" && textAt(object, "spec", "podManagementPolicy") !== "Parallel";
-  // Of the pods that there are: those that are still to be made are not broken.
+  // Count only existing pods. Those not yet created are not broken.
   const missing = numberAt(object, 0, "status", "replicas") - numberAt(object, 0, "status", "readyReplicas");
   if (!isOrdered || missing <= 0) return [];
   const pods = missing === 1 ? "A pod is" : `${missing} pods are`;

@@ -1,4 +1,4 @@
-// A role of the catalogue, and what the cluster's own role of that name holds now.
+// Looks up a configured access role, and reads the current rules of its role in the cluster.
 
 import { type RightsRule, rulesOf, sameRules, streamsIn } from "../../core/kube/rights.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
@@ -24,7 +24,10 @@ export function roleNamed(catalogue: AccessConfig, name: string): RoleConfig | R
   );
 }
 
-/** The rules as the cluster has them; refused where they are not what the catalogue promises. */
+/**
+ * Reads the role's rules from the cluster. Refuses if they differ from the catalogue, or allow streams without
+ * `allowStreams`.
+ */
 export async function boundRules(
   cluster: Cluster,
   role: RoleConfig,

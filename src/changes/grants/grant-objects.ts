@@ -1,4 +1,4 @@
-// The exact objects of a grant: what is bound to whom, and how it is known when it ends.
+// Builds the Kubernetes objects of a grant: the binding, a token's service account, and the expiry annotations.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
@@ -45,7 +45,7 @@ export interface Granting {
   readonly credential: Credential;
   /** null: the whole cluster. */
   readonly namespace: string | null;
-  /** Where a token's service account stands. */
+  /** The namespace of a token's service account. */
   readonly accountNamespace: string;
   readonly subject: ClusterNames;
   readonly lengthMs: number;
@@ -62,7 +62,7 @@ export function accountNames(id: RequestId, namespace: string): ClusterNames {
   };
 }
 
-/** In the order of creation; the binding is the last, so that nothing is given before all of it stands. */
+/** Returns the changes in order of creation. The binding comes last, so no access exists until all objects do. */
 export function grantChanges(granting: Granting): readonly ObjectChange[] {
   const binding = bindingOf(granting);
   if (granting.credential === "binding") return [binding];
@@ -88,7 +88,7 @@ function subjectOf({ credential, id, accountNamespace, subject }: Granting): Jso
     : { apiGroup: rbac, kind: "User", name: subject.user };
 }
 
-/** By POST: an object of that name which is already there is never taken over. */
+/** Uses POST, so an existing object of that name is never taken over. */
 function creation(granting: Granting, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
   const { id, cluster, lengthMs, subject, reason } = granting;
   const name = grantName(id);

@@ -1,4 +1,4 @@
-// How long a grant may be, and when it may begin.
+// Validates the duration, credential and start time of a grant.
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
 import { leastGrantMs, leastTokenMs } from "../../core/records/access.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
@@ -8,11 +8,11 @@ import { durationText } from "../../core/verbs/params.ts";
 interface Length {
   readonly credential: Credential;
   readonly lengthMs: number;
-  /** The same command for another length. */
+  /** Formats the same command with another duration. */
   readonly commandFor: (lengthMs: number) => string;
 }
 
-/** null when the role may be held for so long, by that credential. */
+/** Returns a refusal if the duration is too long or too short for the role and credential, or null. */
 export function wrongLength(role: RoleConfig, { credential, lengthMs, commandFor }: Length): Refusal | null {
   const text = durationText(lengthMs);
   if (lengthMs > role.maxForMs)
@@ -51,10 +51,10 @@ export function credentialFor(role: RoleConfig, asked: string | undefined): Cred
   );
 }
 
-/** A start further ahead than this is a plan for a calendar, not an approval. */
+/** How far ahead a grant may start. Anything later belongs in a calendar, not in an approval. */
 const furthestMs = 14 * 86_400_000;
 
-/** null: at once. */
+/** Parses the start time. Returns null for an immediate start. */
 export function startOf(
   text: string | undefined,
   here: { readonly now: number; readonly zone: string },

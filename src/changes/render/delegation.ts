@@ -3,7 +3,7 @@
 import { bold, code, type Piece, time } from "../../core/messages/message.ts";
 import type { Delegation } from "../../core/records/delegation.ts";
 
-/** Names in plain words: nobody is notified by being listed. */
+/** Uses plain names, not mentions, so that being listed notifies nobody. */
 export function delegationPart({ id, from, to, groups, until, reason }: Delegation): Piece {
   return {
     kind: "text",

@@ -1,4 +1,4 @@
-// Says what an answer could not read.
+// Renders a warning that lists what an answer could not read.
 import type { Part } from "../../core/messages/message.ts";
 
 const shownMost = 5;

@@ -1,4 +1,4 @@
-// A grant as people see it: who, what, where, until when, and what they can do about it.
+// Renders a grant: its holder, role, scope and end time, with its buttons.
 
 import { code, type Message, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
@@ -47,10 +47,10 @@ export const doneButton = (grant: Grant) =>
 export const fetchButton = (grant: Grant) =>
   ({ action: "run-command", label: "Get your kubeconfig", value: `kubeconfig ${grant.id}` }) as const;
 
-/** Its token waits for its holder. */
+/** Whether the holder has yet to fetch the grant's token. */
 export const isToFetch = (grant: Grant): boolean => grant.credential === "token" && grant.handedOverAt === null;
 
-/** "Ended" only when it was read back as gone. */
+/** Reports the grant as revoked only if its removal was read back. */
 export function endedMessage(grant: Grant): Message {
   const isGone = grant.state === "ended";
   const what = `${grant.role} in ${grant.where}`;

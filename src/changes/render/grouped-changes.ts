@@ -1,11 +1,11 @@
-// Many objects of one plan, grouped by what is done to which kind: the attached diff has each of them.
+// Summarises a plan with many objects by operation and kind. The attached diff has each object.
 
 import { isEviction, kindTitle } from "../../core/kube/kube.ts";
 import type { Part } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { signOf } from "../words.ts";
 
-/** So many objects are still told one by one. */
+/** Up to this many objects are listed one by one. */
 export const toldOneByOne = 20;
 
 const namesShown = 5;
@@ -27,7 +27,7 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Part
 }
 
 function names(all: readonly PreviewedChange[]): string {
-  // Who approves a drain decides about its pods.
+  // The approver of a drain decides about its pods, so more of them are named.
   const most = all.some(({ call }) => isEviction(call)) ? toldOneByOne : namesShown;
   const rest = all.length - most;
   const shown = all.slice(0, most).map(({ object }) => object.name);

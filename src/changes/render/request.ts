@@ -1,4 +1,4 @@
-// A request as people see it: what, where, why, the risk facts first, the changes, and what is still needed.
+// Renders the parts of a request's card: risks, changes, requester, reason, votes, state and steps.
 
 import { shortDigest } from "../../core/json/digest.ts";
 import {
@@ -33,7 +33,7 @@ import { changeView } from "../view.ts";
 import { moreInDiff } from "../words.ts";
 import { groupedParts, toldOneByOne } from "./grouped-changes.ts";
 
-/** So many changed fields stand in the card; more are in the attached diff, and the card says so. */
+/** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
 const fieldsShown = 12;
 
 export function planParts(plan: Plan): readonly Part[] {
@@ -64,7 +64,7 @@ const levelIcons = { high: "high", medium: "medium", low: "low" } as const satis
 
 const namesShown = 20;
 
-/** Who could approve now, by name; what there is no room for is counted. */
+/** Names who could approve now, and counts those who do not fit. */
 export function eligibleParts(eligible: readonly { readonly userId: string }[]): readonly Part[] {
   if (eligible.length === 0) return [];
   const more = eligible.length > namesShown ? [`and ${eligible.length - namesShown} more`] : [];
@@ -72,7 +72,7 @@ export function eligibleParts(eligible: readonly { readonly userId: string }[]):
   return [{ kind: "text", text: ["Can approve now: ", ...names, ...more] }];
 }
 
-/** Every fact, the worst first; none is ever left out. Many of one kind are told together. */
+/** Renders every risk, the worst first, and omits none. Risks of one kind and level are grouped. */
 export function riskParts(risks: readonly RiskFact[]): readonly Part[] {
   const groups = Map.groupBy(risks, (risk) => `${risk.level} ${risk.kind}`);
   return [...groups.values()].flatMap((group): Part[] => {
@@ -93,7 +93,7 @@ export function riskParts(risks: readonly RiskFact[]): readonly Part[] {
   });
 }
 
-/** So many resources stand in the card; the attached diff has them all. */
+/** How many resources the card shows. The attached diff has them all. */
 const gainsShown = 25;
 
 const byText = {
@@ -102,7 +102,7 @@ const byText = {
   membership: "as a member",
 } as const satisfies Record<Credential, string>;
 
-/** Who gains what over what they may do today: before the objects, since that is what is countersigned. */
+/** Renders who gains which rights. It goes before the objects, because the rights are what people approve. */
 export function accessParts({ access }: Plan): readonly Part[] {
   if (access === undefined) return [];
   const { beneficiary, gains, kind, where, credential } = access;
@@ -129,7 +129,10 @@ export function accessParts({ access }: Plan): readonly Part[] {
   return parts;
 }
 
-/** What many objects change is told by kind; then the lines of all others together, and what has parts of its own. */
+/**
+ * Renders many objects grouped by kind, then the lines of all other changes together, then changes with their own
+ * parts.
+ */
 function changeParts(changes: readonly PlannedChange[]): readonly Part[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > toldOneByOne;
@@ -159,7 +162,7 @@ export function linesParts(told: readonly Extract<Told, { readonly kind: "lines"
   return parts;
 }
 
-/** The whole diff as a file, always: what the card shows is a part of it. Empty when no object changes. */
+/** Always attaches the whole diff, because the card shows only a part. Empty when no object changes. */
 export function diffAttachment(plan: Plan, name: string): readonly Attachment[] {
   const texts = plan.changes.map((change) => changeView(change).diff());
   if (plan.access !== undefined)
@@ -214,7 +217,7 @@ export function ticketSpan({ id, url }: Ticket): Span {
   return url === null ? code(text) : { kind: "link", url, text };
 }
 
-/** Who runs it without its approvals, and why: before every vote, since it stands in for those that are missing. */
+/** Shows who used break-glass, and why. It goes before the votes, because it replaces the missing ones. */
 function glassParts({ brokenGlass: glass }: Request): readonly Part[] {
   if (glass === undefined) return [];
   const so =
@@ -265,7 +268,7 @@ const stateWords = {
   cancelled: "was cancelled",
 } as const satisfies Record<Request["state"], string>;
 
-/** The state in words; what is approved for later, or held up, does not say that it is about to start. */
+/** Formats the state. A request that is approved for later, or is on hold, is not said to start now. */
 export function stateOf(request: Request): string {
   const { alreadyDone } = request;
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
@@ -277,12 +280,12 @@ export function stateOf(request: Request): string {
   return isPlannedLater(request) ? "is approved" : stateWords.approved;
 }
 
-/** What phones show of a request: "Restart checkout waits to be approved (r-4k7m2qx)". */
+/** The notification text of a request: "Restart checkout waits to be approved (r-4k7m2qx)". */
 export function noticeOf(request: Request): string {
   return `${request.plan.title} ${stateOf(request)} (${request.id})`;
 }
 
-/** " It starts at …": what people approve is done then, not at once. */
+/** Formats " It starts at …" for a request that runs later, not on approval. */
 export function plannedStartText(request: Request): Text {
   const { notBefore } = request.plan;
   if (notBefore === undefined || !isPlannedLater(request)) return [];
@@ -319,23 +322,23 @@ export function deadlineText(request: Request): Text {
 }
 
 /**
- * Begins large and ends with a stop, whoever said it: kubectl's own sentences do neither. What begins with a name, which is no plain
- * word, keeps its letters.
+ * Capitalises a text and ends it with a full stop, which kubectl's messages lack. A leading name that is not a plain
+ * word keeps its case.
  */
 export function sentence(says: string): string {
   const large = /^[a-z]+[.,]?(?: |$)/.test(says) ? says.charAt(0).toUpperCase() + says.slice(1) : says;
   return /[.!?…`]$/.test(large) ? large : `${large}.`;
 }
 
-/** The same, with the commands in it as code. */
+/** Like `sentence`, with the commands in it formatted as code. */
 export const saidText = (says: string): Text => commands(sentence(says));
 
-/** What was done, object by object, when there is more to tell than the state: what was not reached is told too. */
+/** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
 export function stepParts(request: Request): readonly Part[] {
   const steps = request.execution?.steps ?? [];
   const isBad = request.state === "failed" || request.state === "unknown";
   if (request.execution === null || (steps.length <= 1 && !isBad)) return [];
-  // Of a canary that went back, "was written" would mislead.
+  // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
   return request.plan.changes.map((change, index): Part => {
     const step = steps.find((one) => one.index === index);

@@ -1,4 +1,4 @@
-// The bot as a person's own machine sees it: its address, what it says about signing in, and the one way to call it.
+// Calls the bot over HTTP from a person's own machine, and reads its sign-in settings.
 
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/config/agent-oauth.ts";
@@ -7,12 +7,15 @@ import { jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { WrongWords } from "../words.ts";
 
-/** Something that the person can act on: the message names the cause, and the command to type. */
+/** An error that the person can fix: the message names the cause and the command to type. */
 export class Trouble extends Error {
   override readonly name = "Trouble";
 }
 
-/** The bot's origin, from its address with or without `/mcp`. Throws `WrongWords`, which repeats no password or query. */
+/**
+ * Returns the bot's origin, from its address with or without `/mcp`. Throws a `UsageError` that repeats no password or
+ * query.
+ */
 export function originOf(typed: string): string {
   const address = typed.includes("://") ? typed.trim() : `https://${typed.trim()}`;
   const url = URL.parse(address);
@@ -29,7 +32,7 @@ export interface Answer {
   readonly text: string;
 }
 
-/** Follows no redirect, so a token stays at the address that it is for. Throws `Trouble` when nothing comes. */
+/** Follows no redirect, so a token goes only to its own address. Throws `ActionableError` when no answer comes. */
 export async function callBot(
   url: string,
   request: RequestInit & { readonly signal: AbortSignal },
@@ -52,14 +55,14 @@ export function jsonIn(text: string): Json | undefined {
   return tryJson(text, jsonLimits.outsideSystem);
 }
 
-/** A server's words must not steer a terminal. */
+/** Removes control characters, so that a server's text cannot control the terminal. */
 export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}]+/gu, " ").slice(0, 500);
 
 export interface SignInOffer {
   readonly issuer: string;
-  /** "" where the bot names none. */
+  /** "" if the bot names no client. */
   readonly clientId: string;
-  /** 0 for any. */
+  /** The local port for the redirect; 0 for any. */
   readonly port: number;
   readonly scopePrefix: string;
   readonly scopes: Readonly<Record<AgentScope, string>>;

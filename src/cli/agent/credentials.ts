@@ -1,4 +1,4 @@
-// The token that `countersign mcp` sends, and the one bot that it may be sent to: from the environment, or from a sign-in.
+// Supplies the token of `countersign mcp`, from the environment or a sign-in, and the one bot it may be sent to.
 import { openNativeClient } from "../../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
 import { WrongWords } from "../words.ts";
@@ -8,18 +8,18 @@ import { alone, clientOf, keptOf, type Login, loginsFolder, onlyOrigin, readLogi
 export interface Credential {
   readonly origin: string;
   readonly token: string;
-  /** A sentence: how the person gets a new token. */
+  /** A sentence that tells the person how to get a new token. */
   readonly anew: string;
 }
 
-/** `current` and `after` reject with `Trouble`. */
+/** `current` and `after` reject with `ActionableError`. */
 export interface Credentials {
   current(): Promise<Credential>;
-  /** After the bot refused this one: another, or null where there is none to be had. */
+  /** Returns a new credential after the bot refused this one, or null if none is available. */
   after(refused: Credential): Promise<Credential | null>;
 }
 
-/** Throws `WrongWords`. */
+/** Throws `UsageError`. */
 export function credentialsOf(typed: string | undefined, env: NodeJS.ProcessEnv): Credentials {
   const [named, set] = [typed, env.COUNTERSIGN_URL].map((one) => (one ? originOf(one) : null));
   const token = env.COUNTERSIGN_TOKEN?.trim() ?? "";
@@ -54,7 +54,7 @@ function signedIn(folder: string, named: string | null): Credentials {
       origin ??= await onlyOrigin(folder, "mcp");
       const login = await loginAt(folder, origin);
       const isDue = login.refreshToken !== null && login.refreshAt !== null && Date.now() >= login.refreshAt;
-      // Where the refresh fails the old token may still be good: the bot says so, and `after` tells the cause.
+      // If the refresh fails, the old token may still work. If the bot refuses it, `after` reports the cause.
       return credentialOf(isDue ? await renewed(login).catch(() => login) : login);
     },
     async after(refused) {

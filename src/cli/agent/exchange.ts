@@ -1,10 +1,10 @@
-// One JSON-RPC message to the bot's `/mcp` and what comes back, by MCP's Streamable HTTP binding.
+// Posts one JSON-RPC message to the bot's `/mcp` and reads the answer, using MCP's Streamable HTTP transport.
 import { resourceOf } from "../../core/config/agent-oauth.ts";
 import { at, isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Answer, callBot, jsonIn } from "./bot.ts";
 import type { Credential } from "./credentials.ts";
 
-/** What a client of 2025 says once, in `initialize`; the bot keeps no session, so each call repeats it. */
+/** The values that a 2025 client sends once, in `initialize`. The bot keeps no session, so each call repeats them. */
 export interface Handshake {
   readonly version?: string;
   readonly name?: string;
@@ -47,7 +47,7 @@ export interface Sent {
   readonly handshake: Handshake;
   /** Closes the connection, which is how a call is cancelled over HTTP. */
   readonly signal: AbortSignal;
-  /** Each JSON-RPC message of the answer, as it comes; none of a 401. */
+  /** Called with each JSON-RPC message of the answer as it arrives, except for a 401. */
   readonly heard: (message: JsonObject) => void;
 }
 

@@ -1,4 +1,4 @@
-// The sign-ins of this user of this machine: a file for each bot, which nobody else can read.
+// Stores this user's sign-ins, in one file per bot that only the user can read.
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
@@ -14,9 +14,9 @@ const stored = z.object({
   issuer: z.string(),
   clientId: z.string(),
   resource: z.string().nullable(),
-  /** What a refresh says beside the token. */
+  /** Extra parameters to send with the refresh token. */
   refreshWith: z.record(z.string(), z.string()),
-  /** The command that made it, to be typed again when it has ended. */
+  /** The command that created the sign-in, to type again when it expires. */
   command: z.string(),
   accessToken: z.string(),
   refreshToken: z.string().nullable(),
@@ -25,13 +25,13 @@ const stored = z.object({
 
 export type Login = Readonly<z.infer<typeof stored>>;
 
-/** A provider over plain http is taken only where the bot is one too: on this machine. */
+/** Allows a provider over plain http only if the bot uses http too, which means that it runs on this machine. */
 export function clientOf(login: Pick<Login, "origin" | "issuer" | "clientId" | "resource">): NativeClientSettings {
   const { origin, issuer, clientId, resource } = login;
   return { issuer, clientId, resource, allowsLoopbackHttp: origin.startsWith("http://") };
 }
 
-/** Refreshed shortly before its end, so that it does not expire on the way. */
+/** Schedules the refresh shortly before the token expires, so that it does not expire in transit. */
 export function keptOf({ accessToken, refreshToken, livesMs }: Tokens, now: number) {
   return {
     accessToken,
@@ -48,7 +48,7 @@ export function loginsFolder({ XDG_CONFIG_HOME: chosen = "", APPDATA, HOME }: No
 const nameOf = (origin: string): string => `${encodeURIComponent(origin)}.json`;
 export const loginFile = (folder: string, origin: string): string => join(folder, nameOf(origin));
 
-/** The one bot that this user is signed in at; null for none. Throws `Trouble` for several. */
+/** Returns the one bot that this user is signed in at, or null for none. Throws `ActionableError` for several. */
 export async function onlyOrigin(folder: string, word: string): Promise<string | null> {
   const names = (await readdir(folder).catch(unlessMissing)) ?? [];
   const origins = names.flatMap((name) =>
@@ -80,12 +80,14 @@ function unlessMissing(error: NodeJS.ErrnoException): null {
   throw new Trouble(`${error.path} can't be read (${error.code}). Check its owner and mode.`);
 }
 
-/** Longer than the calls of whoever holds the lock can take. */
+/** Longer than the lock holder's calls can take. */
 const lockWithinMs = 50_000;
 
 /**
- * Alone among all processes, for whatever changes a sign-in: a refresh token that is used twice ends it. SQLite is here for its
- * file lock, which the system frees when a process dies; a lock file of our own would have to guess that.
+ * Runs `work` under a lock across all processes. Every change to a sign-in needs it: a refresh token that is used twice
+ * ends the sign-in.
+ * SQLite is here for its file lock, which the system frees when a process dies; a lock file of our own would have to
+ * guess that.
  */
 export async function alone<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
   await mkdir(folder, { recursive: true, mode: 0o700 });

@@ -1,4 +1,4 @@
-// Why the bot did not answer a call, and what the person types next.
+// Turns a failed HTTP response of the bot into an error that tells the person what to do next.
 import { textAt } from "../../core/json/json.ts";
 import { type Answer, jsonIn, printable, Trouble } from "./bot.ts";
 import type { Credential } from "./credentials.ts";

@@ -1,4 +1,5 @@
-// Passes a client's messages to the bot and the answers back, so that the tools exist once. It keeps nothing but the handshake.
+// Relays an MCP client's messages to the bot and the answers back, so that the tools are defined only once.
+// It keeps no state but the handshake.
 import { INTERNAL_ERROR, type JSONRPCMessage, type Transport } from "@modelcontextprotocol/server";
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { Trouble } from "./bot.ts";
@@ -48,7 +49,7 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
   await client.start();
   await closed;
   gone.abort();
-  // A refresh goes on: cut off, it would lose the only good refresh token.
+  // Waits for a running token refresh: interrupting it would lose the only valid refresh token.
   await Promise.all(passing);
 }
 
@@ -61,7 +62,7 @@ async function exchange({ heard, ...sent }: Sent, credentials: Credentials): Pro
   let isAnswered = false;
   const hear = (one: JsonObject): void => {
     if (!isRequest(message) || isAnswered) return;
-    // What is refused before it is read has no id, and the client would wait for ever.
+    // An error for a request that was never read has no id, and the client would wait for ever.
     const answer = isJsonObject(one.error) ? { ...one, id: one.id ?? message.id } : one;
     isAnswered = answer.method === undefined && answer.id === message.id;
     heard(answer);

@@ -1,4 +1,5 @@
-// The usual hint after a fault is `countersign doctor`, which needs the bot's configuration: a person's own machine has none.
+// Prints a command's errors without the usual hint to run `countersign doctor`.
+// The doctor needs the bot's configuration, and a person's own machine has none.
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
 import type { CliRun } from "../commands.ts";
 import { problem } from "../output.ts";

@@ -1,4 +1,4 @@
-// Where the browser comes back to after the sign-in: a port of this machine, open for one answer (RFC 8252, section 7.3).
+// Listens on a local port for the browser's one redirect after a sign-in (RFC 8252, section 7.3).
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -8,12 +8,15 @@ const withinMinutes = 10;
 
 export interface WayBack {
   readonly redirectUri: string;
-  /** The address that the browser came back to. A call without this `state` is somebody else's, and ends nothing. */
+  /**
+   * Resolves with the URL that the browser was redirected to. A request without this `state` is rejected, and the wait
+   * goes on.
+   */
   answer(state: string): Promise<URL>;
   close(): void;
 }
 
-/** Port 0 takes a free one. Throws `Trouble`. */
+/** Port 0 takes a free one. Throws `ActionableError`. */
 export async function openWayBack(port: number): Promise<WayBack> {
   const server = createServer().listen(port, "127.0.0.1");
   await once(server, "listening").catch(({ code }: NodeJS.ErrnoException) => {

@@ -1,4 +1,4 @@
-// `countersign approval ask`: asks, waits, and checks that the statement is the answer to this very question.
+// `countersign approval ask`: requests an approval, waits, and checks that the signed statement matches the request.
 import { randomUUID } from "node:crypto";
 import { digestOf } from "../../core/json/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -81,7 +81,7 @@ async function published(service: Service, signal: AbortSignal): Promise<readonl
   return keys;
 }
 
-/** Nobody is to approve what nothing waits for any more, so it is withdrawn when the wait ends. */
+/** Waits for the decision. If the wait ends first, withdraws the request, so that nobody approves it in vain. */
 async function decided(service: Service, first: Answer, signal: AbortSignal): Promise<Answer> {
   if ("why" in first) return first;
   const id = textAt(first.body, "id");

@@ -1,4 +1,4 @@
-// Calls of the approval service from a pipeline. All of them can be repeated, so a restart of the bot ends no wait.
+// HTTP client for the approval service. Every call can be retried, so a restart of the bot ends no wait.
 
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
@@ -9,7 +9,7 @@ export interface Service {
   readonly url: string;
   readonly token: string;
   readonly clock: Clock;
-  /** Told why a call is made again. */
+  /** Called with the reason for each retry. */
   readonly retries: (why: string) => void;
 }
 
@@ -17,7 +17,7 @@ export type Answer = { readonly body: JsonObject } | { readonly why: string };
 
 type Sent = Pick<Calling, "method" | "body"> & { readonly path: string; readonly key?: string };
 
-/** Tries until the service has answered, or the signal aborts. */
+/** Retries until the service answers or the signal aborts. */
 export async function send(service: Service, sent: Sent, signal: AbortSignal): Promise<Answer> {
   for (;;) {
     const { answer, againInMs } = await once(service, sent, signal);
@@ -28,7 +28,7 @@ export async function send(service: Service, sent: Sent, signal: AbortSignal): P
   }
 }
 
-/** Not a redirect, an unknown name, a wrong certificate or a forbidden address: waiting mends none of them. */
+/** Errors worth a retry. A redirect, an unknown name, a wrong certificate or a forbidden address is permanent. */
 const passing = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+)\)/;
 const pauseMs = 2_000;
 

@@ -1,4 +1,4 @@
-// What `approval ask` and `approval verify` read from files, and how they tell their verdict.
+// Reads the input files of `approval ask` and `approval verify`, and prints their verdict.
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -48,7 +48,7 @@ export function mustHave(values: Readonly<Record<string, unknown>>, names: reado
 
 export const say = (line: string): void => void process.stderr.write(`${visible(line)}\n`);
 
-/** Says it, and gives the exit status. */
+/** Prints the verdict and returns the exit status. */
 export function toldVerdict(verdict: Verdict): 0 | 1 | 3 {
   if (verdict.kind === "invalid") {
     say(`The statement is not valid. ${verdict.why}`);

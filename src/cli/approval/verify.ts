@@ -1,4 +1,4 @@
-// `countersign approval verify`: is this statement an approval of exactly this action? It calls nothing.
+// `countersign approval verify`: checks offline that a signed statement approves exactly the given action.
 
 import { digestOf } from "../../core/json/digest.ts";
 import { isRefusal } from "../../core/refusal.ts";

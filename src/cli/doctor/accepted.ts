@@ -1,4 +1,5 @@
-// Whether the configuration file is what rules: after a restore, or a change that nobody countersigned, the bot runs by another one.
+// Checks that the configuration file matches the accepted settings that the bot runs with.
+// They differ after a restore, or after a change that nobody approved.
 
 import { fileDiffers } from "../../app/file-differs.ts";
 import { loadContext } from "../../app/load-context.ts";

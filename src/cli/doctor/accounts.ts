@@ -1,4 +1,4 @@
-// Whether the bot may act as the accounts of its configuration, in each cluster.
+// Checks that the bot may impersonate its configured accounts in each cluster.
 
 import type { Config } from "../../core/config/config.ts";
 import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";

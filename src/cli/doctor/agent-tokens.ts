@@ -1,4 +1,5 @@
-// Whether the provider can give agents tokens that the bot can check. Only a real sign-in shows audience and subject.
+// Checks that the bot can verify the tokens that the identity provider gives to agents.
+// Only a real sign-in shows audience and subject.
 import { randomBytes } from "node:crypto";
 import { reachProvider } from "../../app/resource-server.ts";
 import { type AgentOAuth, agentScopes, resourceOf } from "../../core/config/agent-oauth.ts";
@@ -40,7 +41,7 @@ async function whyUnchecked(reach: Reach, oauth: AgentOAuth): Promise<string | n
   return signs ? null : `${reach.settings.title} publishes no key that signs.`;
 }
 
-/** Warnings only: providers leave out of their document what they can do. */
+/** Warnings only: providers often leave features that they support out of their discovery document. */
 function doubts({ offers }: Endpoints, oauth: AgentOAuth): readonly Finding[] {
   if (offers === undefined) return [];
   const unlisted = agentScopes.map((scope) => oauth.scopes[scope]).filter((name) => !offers.scopes.includes(name));

@@ -1,4 +1,4 @@
-// Whether the archive of what retention prunes is there and takes files: it is never made, so that a missing mount is seen.
+// Checks that the retention archive exists and is writable. It is never created, so a missing mount is noticed.
 import { existsSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ export const checkArchive: Check = async ({ config }) => {
   return [ok(what, `${directory} is writable.`)];
 };
 
-/** Earlier versions wrote them so. */
+/** Earlier versions wrote files that other users can read. */
 async function readableByOthers(directory: string): Promise<readonly string[]> {
   const files = (await readdir(directory)).filter((name) => name.endsWith(".jsonl"));
   const modes = await Promise.all(files.map(async (name) => (await stat(join(directory, name))).mode));

@@ -1,4 +1,4 @@
-// Whether each caller of the approval service has its own token. The bot does not start otherwise.
+// Checks that each caller of the approval service has its own token. The bot does not start otherwise.
 import { checkedCallers } from "../../features/approval-service/callers.ts";
 import { type Check, fail, ok } from "./finding.ts";
 

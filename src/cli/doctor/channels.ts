@@ -1,4 +1,4 @@
-// Whether the configured channels exist, the bot is in them, and nobody from elsewhere reads along.
+// Checks that the configured Slack channels exist, have the bot as a member and have no outside readers.
 import type { Config } from "../../core/config/config.ts";
 import { at } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -27,7 +27,7 @@ function writtenTo({ channels, policy, operations, reports, incidents }: Config)
   ];
 }
 
-/** People type there, and its default place needs no membership of the bot. */
+/** A channel that only has a default scope for typed commands does not need the bot as a member. */
 async function checkTypedIn(patient: Patient, name: string): Promise<Finding> {
   const finding = await checkChannel(patient, name);
   const id = await patient.slack?.open?.directory([]).channelId(name);

@@ -1,4 +1,4 @@
-// Whether checkpoints go to a second place that is one, and can be written there.
+// Checks that the checkpoint directory is writable and separate from the data directory.
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";

@@ -1,4 +1,4 @@
-// Whether this machine's clock agrees with Slack's and the clusters': signatures, expiries and leases hang on it.
+// Checks this machine's clock against Slack's and the clusters': signatures, expiries and leases depend on it.
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 
 /** docs.slack.dev allows five minutes; leases and "start within" are read by people, who trust seconds. */

@@ -1,4 +1,4 @@
-// Whether each cluster answers, and as which version.
+// Checks that each cluster is reachable, and reports its version.
 import { type Check, fail, ok } from "./finding.ts";
 
 export const checkClusters: Check = async ({ clusters }) =>

@@ -1,4 +1,4 @@
-// Whether the database that the environment names will do, what it promises, and whether its clock is ours.
+// Checks the PostgreSQL database: its version, encryption, durability and clock.
 import { type ExaminedDatabase, examineDatabase } from "../../store/postgres/examine.ts";
 import type { NamedDatabase } from "../database.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";

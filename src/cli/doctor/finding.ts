@@ -1,4 +1,4 @@
-// What a check of `doctor` says: how it stands, what was seen, and how to mend it.
+// Types for the checks of `countersign doctor`: their input, and the findings that they return.
 
 import type { RunningBot } from "../../app/server/control-client.ts";
 import type { Config } from "../../core/config/config.ts";
@@ -11,15 +11,15 @@ import type { NamedDatabase } from "../database.ts";
 
 export interface Finding {
   readonly level: "ok" | "warn" | "fail";
-  /** A few words: what was looked at. */
+  /** A few words that name what was checked. */
   readonly what: string;
-  /** A sentence: what was seen. */
+  /** A sentence that says what the check found. */
   readonly saw: string;
   /** A sentence that says what to do; "" when nothing needs to be done. */
   readonly mend: string;
 }
 
-/** What the checks look at; each part was asked for once. */
+/** The input of every check; each part is fetched once. */
 export interface Patient {
   readonly config: Config;
   readonly slack: Slack | null;
@@ -29,16 +29,16 @@ export interface Patient {
   /** null where the store is a file in the data directory. */
   readonly database: NamedDatabase | null;
   readonly env: NodeJS.ProcessEnv;
-  /** By the names of environment variables that the configuration gives. */
+  /** Looks up secrets by the environment variable names in the configuration. */
   readonly secrets: { readonly named?: (name: string) => string | undefined };
 }
 
 export interface Slack {
   readonly auth: Examined;
-  /** Only when the bot's token is good. */
+  /** Set only when the bot's token is valid. */
   readonly open: {
     readonly api: Api;
-    /** Knows these groups alone: a broken one must not hide how the others stand. */
+    /** Builds a directory of these groups only, so that a broken group does not hide the status of the others. */
     readonly directory: (groups: readonly GroupConfig[]) => Directory;
   } | null;
 }

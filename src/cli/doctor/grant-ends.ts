@@ -1,4 +1,4 @@
-// Whether the bot may end what it grants in each cluster, in its own name: who was granted something may be gone by then.
+// Checks that the bot can revoke grants in each cluster with its own rights, since the grantee may be gone by then.
 
 import type { Access } from "../../core/kube/access.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
@@ -16,7 +16,7 @@ export const checkGrantEnds: Check = async ({ clusters, config }) => {
   return Promise.all(people.map((cluster) => lookAt(cluster, config.access)));
 };
 
-/** Namespaces of bindings are the admin's choice, so only what has one place is asked about. */
+/** The admin chooses the namespaces of bindings, so only objects with a fixed location are checked. */
 function neededFor(access: AccessConfig): readonly Access[] {
   const { wide, accounts } = grantedRoles(access);
   const bindings = { group: "rbac.authorization.k8s.io", resource: "clusterrolebindings", namespace: null };

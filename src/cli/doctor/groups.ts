@@ -1,4 +1,4 @@
-// Whether every group can be resolved, and whether somebody is in each that may have to approve.
+// Checks that every group can be resolved, and that each approver group has a member.
 import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";

@@ -1,4 +1,4 @@
-// Whether the `helm` program is there. It is optional, so its absence is no warning.
+// Checks whether the `helm` program is installed. It is optional, so its absence is no warning.
 
 import { findHelm } from "../../integrations/kubernetes/helm/program.ts";
 import { type Check, ok } from "./finding.ts";

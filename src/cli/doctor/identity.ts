@@ -1,4 +1,4 @@
-// Whether people can sign in: the address they come to, the provider's discovery document, and both clients' secrets.
+// Checks the sign-in settings: the base URL, the provider's discovery document and both client secrets.
 import { randomBytes } from "node:crypto";
 import { openOidcProviders } from "../../app/oidc.ts";
 import type { IdentityConfig } from "../../core/config/config.ts";
@@ -13,7 +13,7 @@ export const checkIdentity: Check = async ({ config, secrets }) => {
   return [address(identity), await provider(identity, secrets), slackClient(identity, secrets)];
 };
 
-/** That it is https, or the loopback where that is allowed, the configuration was checked for. */
+/** Loading the configuration has checked that it is https, or loopback where that is allowed. */
 function address({ baseUrl }: IdentityConfig): Finding {
   const what = "sign-in address";
   if (baseUrl.startsWith("https://")) return ok(what, `Sign-in pages are at ${baseUrl}.`);

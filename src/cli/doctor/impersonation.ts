@@ -1,4 +1,4 @@
-// Whether the bot can act as people where it must, and as nobody else, in each cluster that knows people.
+// Checks that the bot can impersonate the configured people and groups in each cluster, and nobody else.
 
 import { verbs } from "../../commands/index.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
@@ -61,7 +61,7 @@ async function lookAt(cluster: ExaminedCluster, mapping: ImpersonationConfig): P
 
 type Subject = "users" | "groups" | "serviceaccounts" | "uids";
 
-/** Without a name: as anybody. Plain impersonation, or the constrained one where the server knows it. */
+/** Without a name, checks for any name. Accepts plain impersonation, or constrained if the server supports it. */
 export async function mayActAs(cluster: ExaminedCluster, resource: Subject, name?: string): Promise<boolean> {
   const named = name === undefined ? {} : { name };
   const mode = resource === "serviceaccounts" ? "serviceaccount" : "user-info";
@@ -84,7 +84,7 @@ async function actsAbove(cluster: ExaminedCluster): Promise<readonly string[]> {
   ];
   const told = await Promise.all(asked.map(async ([says, allowed]) => ({ says, allowed: await allowed })));
   const found = told.filter(({ allowed }) => allowed).map(({ says }) => says);
-  // Every group says it already.
+  // "Every group" includes system:masters.
   return found.includes("impersonate every group") ? found.filter((says) => !says.endsWith("system:masters")) : found;
 }
 
@@ -121,7 +121,10 @@ async function actsOn(cluster: ExaminedCluster): Promise<boolean> {
   return plain === true || onBehalf === true;
 }
 
-/** What the admin lists kinds for, a catalogue of roles, custom resources, or what is in no namespace, may be in no use there. */
+/**
+ * A cluster may have no use for verbs that work on listed kinds, a role catalogue, custom resources or cluster-scoped
+ * objects.
+ */
 function isOfEveryCluster(access: readonly AccessRule[]): boolean {
   // The first rule says what a verb is for. One for a custom resource may change a Deployment too.
   const [first] = access;
@@ -129,7 +132,7 @@ function isOfEveryCluster(access: readonly AccessRule[]): boolean {
   return isBuiltIn && access.every((rule) => "resource" in rule && rule.in === undefined);
 }
 
-/** Those that are known by name: approved ones, and what the mapping lists. */
+/** Returns the groups that are known by name: the approved groups, and those that the mapping lists. */
 function groupsOf({ groups, unlinked }: ImpersonationConfig): readonly string[] {
   const approved = [...verbs.values()].flatMap(({ name, access }) =>
     // An installation without blue-green needs no right to patch Services.

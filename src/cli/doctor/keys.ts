@@ -1,4 +1,4 @@
-// Whether the store's own keys are there, are its keys, and are nobody else's to read.
+// Checks that the store's key files exist, match the store and are not world-readable.
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -58,7 +58,7 @@ function storeOf({ config: { dataDirectory }, database }: Patient): StoreAtRest 
   };
 }
 
-/** A bot that runs has read its keys at the start: as long as it does, what waits can still come to its end. */
+/** A running bot read its keys at start-up, so pending requests can still finish while it runs. */
 function mendOf({ bot }: Patient, of: KeysOf, missing: readonly KeyName[]): string {
   const first = bot === null ? "" : "The bot still runs with the keys in memory: do not stop it yet. ";
   return `${first}${putBackText(of, missing)} Each step: docs/operate/operations.md, “A key that is missing”.`;

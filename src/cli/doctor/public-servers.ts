@@ -1,4 +1,4 @@
-// Whether people's own machines can reach a cluster by the kubeconfig that they are handed with a grant.
+// Checks that the kubeconfig that comes with a grant has a cluster address that people's machines can reach.
 import { type Check, fail, ok } from "./finding.ts";
 
 /** In a pod the API server is 10.96.0.1 or the like, which leads nowhere from a laptop. */

@@ -1,4 +1,4 @@
-// Whether the queue that replicas share can be used, and would keep what it is given.
+// Checks that the job queue that replicas share (Redis or PostgreSQL) is usable and does not evict jobs.
 
 import { queueDatabaseOf } from "../../app/database.ts";
 import type { ExaminedRedis } from "../../jobs/bullmq/examine.ts";
@@ -33,7 +33,7 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
   }
 };
 
-/** Whether the database answers, and to whom, is said by its own check. */
+/** The database check reports whether the database is reachable and accepts the user. */
 async function inDatabase(database: NonNullable<Patient["database"]>): Promise<readonly Finding[]> {
   const { examinePostgresQueue, fits } = await import("../../jobs/bullmq/examine-postgres.ts");
   const seen = await examinePostgresQueue(queueDatabaseOf(database));
@@ -95,7 +95,7 @@ export function queueFindings(redis: ExaminedRedis, { where }: Pick<RedisAddress
   return [ok(what, `Redis at ${where} is reachable: version ${version}, maxmemory-policy noeviction.`)];
 }
 
-/** In the clear and away from this machine anybody on the way can read the password. */
+/** Without TLS, anybody between this machine and a remote Redis can read the password. */
 function wayTo({ tls, nodes, where }: RedisAddress): readonly Finding[] {
   const isHere = nodes.every(({ host }) => host === "localhost" || host === "::1" || host.startsWith("127."));
   if (tls !== null || isHere) return [];

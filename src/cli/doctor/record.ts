@@ -1,4 +1,4 @@
-// Whether the audit log is whole and continues its last checkpoint.
+// Checks that the audit log is intact and continues its last checkpoint.
 import { join } from "node:path";
 import { checkpointsIn, linesIn, verifierFrom } from "../../audit/files.ts";
 import { verifyLog } from "../../audit/verify.ts";

@@ -1,4 +1,4 @@
-// What the bot's own account may do in each cluster, asked of the cluster: too little is said, too much impersonation fails.
+// Asks each cluster for the bot's RBAC rights, and reports missing rights and unrestricted impersonation.
 import { verbs } from "../../commands/index.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
@@ -41,7 +41,10 @@ const more: readonly Wanted[] = [
   ...[...verbs.values()].flatMap(({ access = [] }) => (access.some((rule) => "granted" in rule) ? [] : named(access))),
 ];
 
-/** Those that a verb takes by name. Listed kinds, custom resources and what is in no namespace, are the admin's to give or not. */
+/**
+ * Returns the resources that a verb names. Listed kinds, custom resources and cluster-scoped objects are the admin's
+ * choice.
+ */
 function named(access: readonly AccessRule[]): readonly Wanted[] {
   return access.flatMap((rule) =>
     "resource" in rule && rule.in === undefined && isBuiltInGroup(rule.group) ? [rule] : [],
@@ -63,7 +66,9 @@ export const checkRights: Check = async ({ clusters, config }) => {
   return (await Promise.all(found)).flat();
 };
 
-/** Where people act with their own rights, the bot needs what its caches hold; the rest is `impersonation`'s to look at. */
+/**
+ * Where people act with their own rights, the bot needs only what its caches hold. `impersonation.ts` checks the rest.
+ */
 const shared: readonly Wanted[] = [
   { group: "apps", resource: "deployments", verbs: ["list", "watch"] },
   { group: "apps", resource: "statefulsets", verbs: ["list", "watch"] },
@@ -74,7 +79,7 @@ const shared: readonly Wanted[] = [
   { group: "", resource: "namespaces", name: "kube-system", verbs: ["get"] },
 ];
 
-/** What a bot that acts as people has no use for, and a thief of its token would. */
+/** Rights that an impersonating bot does not need, and that would help a thief of its token. */
 const tooMuch: readonly Wanted[] = [
   { group: "", resource: "secrets", verbs: ["get", "list", "delete"] },
   { group: "", resource: "serviceaccounts", subresource: "token", verbs: ["create"] },
@@ -100,7 +105,7 @@ async function ownRights(cluster: ExaminedCluster): Promise<readonly Finding[]> 
   return findings.length > 0 ? findings : [ok(rights, "RBAC OK: watch permissions only.")];
 }
 
-/** `countersign rbac --watch-secrets` gives these two and no more: then somebody decided it. */
+/** `countersign rbac --watch-secrets` grants exactly list and watch, so that pair is deliberate. */
 async function watchesSecrets(cluster: ExaminedCluster, beyond: readonly string[]): Promise<boolean> {
   if (beyond.join() !== "list secrets") return false;
   return (await allowed(cluster, [{ group: "", resource: "secrets", verbs: ["watch"] }])).length > 0;

@@ -1,4 +1,4 @@
-// Whether the bot's token has every scope that the code calls for.
+// Checks that the bot's Slack token has every scope that the code needs.
 import { botScopes, incidentScopes, reinstallSteps } from "../../integrations/slack/scopes.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 

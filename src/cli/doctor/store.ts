@@ -1,4 +1,4 @@
-// Whether the data directory is the bot's alone, writable, with room, and not held by another process.
+// Checks that the data directory is private, writable, has free space and is not held by another process.
 import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isInUse } from "../../store/at-rest.ts";

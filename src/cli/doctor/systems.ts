@@ -1,4 +1,4 @@
-// Whether every outside system answers, takes its credential, and has what the configuration names of it.
+// Checks that every outside system is reachable, accepts its credential and has what the configuration names.
 
 import type { Rule } from "../../core/policy/policy.ts";
 import { namesVerbsOf, openingWords } from "../../core/policy/rule-verbs.ts";
@@ -19,7 +19,7 @@ export const checkSystems: Check = async ({ config, secrets }) => {
   return [...found, ...[...used].flatMap((system) => closed(system, config.policy.rules))];
 };
 
-/** No rule lets anybody use what it does not name: those that are missing, to be copied. */
+/** Nobody can use a system that no rule names. Suggests the missing rules, ready to copy. */
 function closed({ name, title, verbs, effects, traces }: ListedSystem, rules: readonly Rule[]): readonly Finding[] {
   const lets = rules.filter(({ effect }) => effect.kind !== "deny");
   const isAsked = verbs.length > 0 || traces !== undefined;
@@ -44,7 +44,7 @@ function closed({ name, title, verbs, effects, traces }: ListedSystem, rules: re
   ];
 }
 
-/** Of the first rule that asks for some people's approvals. */
+/** Returns the groups of the first rule that needs approvals from named groups. */
 function approversIn(rules: readonly Rule[]): readonly string[] | undefined {
   return rules
     .flatMap(({ effect }) => (effect.kind === "approvals" ? [effect.requirement.need] : []))
@@ -55,7 +55,7 @@ function among(key: string, groups: readonly string[] = []): string {
   return groups.length === 0 ? "" : `, ${key}: [${groups.join(", ")}]`;
 }
 
-/** Each opened by itself: one without its token must not hide how the others are. */
+/** Opens each instance separately, so that a missing token does not hide the status of the others. */
 async function examined(
   system: ListedSystem,
   configured: Configured<unknown>,
@@ -75,7 +75,7 @@ async function examined(
   }
 }
 
-/** People on call whom nobody could ask. */
+/** Warns about people on call who are not mapped to a Slack user. */
 async function strangersIn({ called, shifts }: OpenedInstance): Promise<Finding | null> {
   const now = systemClock.now();
   const found = (await shifts?.between(now, now + 1)) ?? [];

@@ -1,4 +1,4 @@
-// Whether Slack takes the tokens, and whether a way in is set.
+// Checks that Slack accepts the tokens, and that Socket Mode or HTTP mode is set up.
 import { textAt } from "../../core/json/json.ts";
 import type { Examined } from "../../integrations/slack/examine.ts";
 import { type Finding, fail, ok } from "./finding.ts";

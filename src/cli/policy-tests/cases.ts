@@ -1,4 +1,4 @@
-// A file of policy cases → typed cases, or every error with its line.
+// Loads a file of policy test cases, and reports every error with its line.
 
 import { shapeProblems } from "../../config/checked.ts";
 import { within } from "../../config/checks.ts";
@@ -15,20 +15,20 @@ import { agentsRule } from "../../core/records/agent.ts";
 import { type GivenContext, readGiven } from "./given.ts";
 import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
 
-/** What the configuration that is tested has. */
+/** Facts about the configuration under test. */
 export interface CasesContext extends GivenContext {
   readonly policy: Pick<Policy, "rules" | "freezes" | "groups" | "agents">;
-  /** Whether what a case names exists; paths are those within `given`. */
+  /** Checks that what a case names exists. Paths are relative to `given`. */
   readonly check: (given: Supposition) => readonly PolicyProblem[];
 }
 
 export interface CasesFile {
-  /** As the file names it; null when it names none. */
+  /** The configuration file that it names; null if it names none. */
   readonly policy: string | null;
   readonly casesUnder: (context: CasesContext) => readonly PolicyCase[] | ConfigErrors;
 }
 
-/** In two steps, since what a case may name stands in the configuration that the file itself names. */
+/** Loads in two steps, because the file itself names the configuration that its cases are checked against. */
 export function loadCases(text: string | Uint8Array, fileName: string): CasesFile | ConfigErrors {
   const document = parseConfigText(text);
   if (document.problems.length > 0) return errorsAt(document.lineOf, fileName, document.problems);

@@ -1,4 +1,4 @@
-// What a case supposes: raw words → a supposition, or what is wrong with them.
+// Parses the `given` section of a policy test case into a simulated question, and lists its problems.
 
 import { exactlyOne } from "../../config/checks.ts";
 import type { Path, Problem } from "../../config/problem.ts";
@@ -8,7 +8,7 @@ import type { SupposedIncident, SupposedPerson, Supposition } from "../../core/p
 import { type PlaceContext, readPlace } from "./place.ts";
 import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
 
-/** A command as people type it, taken apart. */
+/** A parsed command. */
 export interface ReadCommand {
   readonly verb: string;
   readonly args: Readonly<Record<string, string>>;
@@ -23,7 +23,7 @@ export interface GivenContext extends PlaceContext {
   readonly targetsOf: (verb: string) => readonly string[];
 }
 
-/** Within the hours of most people, in no holiday of anybody. */
+/** The default time: within most people's working hours, and on no holiday. */
 const standardNow = Date.parse("2026-11-18T12:00:00Z");
 
 export interface ReadGiven {
@@ -89,7 +89,7 @@ interface Here {
   readonly context: GivenContext;
 }
 
-/** Those that are listed; else those that the command names in full. */
+/** The listed places, or else those that the command names in full. */
 function placesIn(given: Given, said: ReadCommand, { path, context }: Here): readonly (Place | Problem)[] {
   if (given.places !== undefined)
     return given.places.flatMap((place, index) =>

@@ -1,4 +1,4 @@
-// A place as one text, in cases and on the command line: cluster:namespace/kind/name.
+// Parses a place written as cluster:namespace/kind/name, in policy test cases and on the command line.
 
 import { suggestion } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";

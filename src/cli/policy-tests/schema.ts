@@ -1,4 +1,4 @@
-// A file of policy cases, for `countersign policy test`.
+// The schema of a file of policy test cases, for `countersign policy test`.
 
 import { exactlyOne } from "../../config/checks.ts";
 import { assurance, moment } from "../../config/kinds.ts";

@@ -1,4 +1,4 @@
-// `access review keep` and `access review revoke`: a reviewer's answer about one item.
+// `access review keep` and `access review revoke`: record a reviewer's answer for one item.
 
 import { notice } from "../../core/messages/notice.ts";
 import type { KeepOrRevoke } from "../../core/records/campaign.ts";

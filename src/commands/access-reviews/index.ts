@@ -1,4 +1,4 @@
-// Verbs of access reviews.
+// Lists the verbs for access reviews.
 
 import { keepAccess, revokeAccess } from "./answer.ts";
 import { listAccessReview } from "./list.ts";

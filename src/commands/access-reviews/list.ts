@@ -1,4 +1,4 @@
-// `access review`: the items that wait for this reviewer, each with its two buttons.
+// `access review`: lists the items that wait for this reviewer, each with Keep and Revoke buttons.
 
 import { code, message, type Piece, time } from "../../core/messages/message.ts";
 import { type CampaignItem, needsAnswer, withoutAnswer } from "../../core/records/campaign.ts";

@@ -1,4 +1,4 @@
-// `access review start`: asks a group to keep or revoke each grant and standing binding of a place.
+// `access review start`: asks a group to keep or revoke each grant and permanent binding in a scope.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { asGroupName } from "../../core/ids.ts";

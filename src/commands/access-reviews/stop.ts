@@ -1,4 +1,4 @@
-// `access review stop`: ends the review before its deadline.
+// `access review stop`: ends the access review before its deadline.
 
 import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";

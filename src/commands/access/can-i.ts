@@ -1,4 +1,4 @@
-// `can-i`: what the policy would say to a verb on a target, before anybody is asked.
+// `can-i`: shows what the policy would decide for a verb on a target, without making a request.
 
 import { eligibleParts } from "../../changes/render/request.ts";
 import { message, type Part, type Text } from "../../core/messages/message.ts";
@@ -89,7 +89,7 @@ export const canI = defineRead({
   },
 });
 
-/** The reasons name each object of the plan. Whoever is denied sees the others only where they may `diff`. */
+/** The reasons name each object of the plan. A denied person sees the other objects only if they may `diff` them. */
 async function maySeePlaces(policy: PolicyView, question: Question, target: Target): Promise<boolean> {
   if (target.kind !== "object" || question.places.every(({ name }) => name === target.object.name)) return true;
   const decision = await policy.decide(asDiff(question));

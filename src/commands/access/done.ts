@@ -1,4 +1,4 @@
-// `done`: as `revoke`, for the holder alone, who needs the access no longer; it ends before its time.
+// `done`: lets the holder of a grant end it early. Like `revoke`, but only for the holder.
 
 import { endedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";

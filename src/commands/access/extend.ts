@@ -1,4 +1,5 @@
-// `extend`: an active grant gets more time, by the same approvals as granting, and never more than its role may be held.
+// `extend`: gives an active grant more time, up to the limit of its role.
+// It needs the same approvals as a new grant.
 
 import { draft, mergePatch } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
@@ -116,7 +117,7 @@ export const extend = defineChange({
   },
 });
 
-/** With the rights of an approval: who holds a grant may see nothing of its objects, and need not. */
+/** Reads with the rights of an approved request, because the holder of a grant may be unable to see its objects. */
 async function readOwn(clusters: Clusters, own: ObjectRef): Promise<Live | Refusal> {
   const cluster = clusterOf(clusters, own.cluster);
   if (isRefusal(cluster)) return cluster;
@@ -150,7 +151,7 @@ function tooLong(grant: Grant, role: RoleConfig): Refusal {
   );
 }
 
-/** Of which at least as much is left, whenever it is carried out before the grant's end. */
+/** A token must last at least this long. The added time is still left whenever the plan runs before the grant ends. */
 function tooShort({ id }: Grant, forMs: number): Refusal {
   return refuse(
     "too-short",

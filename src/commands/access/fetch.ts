@@ -1,4 +1,5 @@
-// `kubeconfig`: a link to the page that shows the kubeconfig of a token grant to its holder, once; it never comes into Slack.
+// `kubeconfig`: links to the page that shows the holder of a token grant their kubeconfig, once.
+// The kubeconfig never passes through Slack.
 
 import { code, message, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,5 @@
-// `grant`: access for a time, for somebody or for oneself: planned, countersigned, and ended by others than the bot.
+// `grant`: plans temporary access for the requester or somebody else.
+// The access needs approval, and a component other than the bot ends it in the cluster.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
@@ -123,7 +124,7 @@ async function startFor(
   asking: { readonly person: Person; readonly requestedAt: number },
 ): Promise<number | null | Refusal> {
   if (text === undefined) return null;
-  // The asker's own zone, looked up: whoever plans it again later must read the same time.
+  // Look up the requester's time zone, so that a later replan by anybody reads the same time.
   const asker = await people.person(asking.person.account.userId);
   if (isRefusal(asker)) return asker;
   return startOf(text, { now: asking.requestedAt, zone: asker.zone });
@@ -157,7 +158,7 @@ function placeOf(role: RoleConfig, wanted: Wanted): { cluster: string; namespace
     : refuse("wrong-kind", `${role.name} is granted on a whole cluster.`, `Type ${commandOn(role, wanted, "CLUSTER")}`);
 }
 
-/** Whatever was typed, with the place in it. */
+/** Formats the command as it was typed, with the given scope. */
 function commandOn(role: RoleConfig, wanted: Wanted, place: string): string {
   const person = wanted.person === "me" ? "me" : `@${wanted.person}`;
   const [on, as] = [place === "" ? "" : ` on ${place}`, wanted.as === undefined ? "" : ` --as ${wanted.as}`];

@@ -1,4 +1,4 @@
-// `grants`: who has access for a time now, or will have it, and until when.
+// `grants`: lists who has or will have temporary access, and until when.
 
 import { grantParts } from "../../changes/render/grant.ts";
 import { message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// Verbs that give somebody rights for a time, and that take them back.
+// Lists the verbs that grant and revoke temporary access.
 import { canI } from "./can-i.ts";
 import { done } from "./done.ts";
 import { extend } from "./extend.ts";

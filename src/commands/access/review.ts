@@ -1,4 +1,4 @@
-// `review`: what somebody thinks of a use of break-glass, after the fact.
+// `review`: records a person's verdict on a past use of break-glass.
 
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `reviews`: uses of break-glass and what was said of them, those that still wait first.
+// `reviews`: lists uses of break-glass with their reviews, open ones first.
 
 import { code, message, type Part, type Piece, person, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
@@ -34,7 +34,7 @@ export const reviews = defineRead({
   },
 });
 
-/** One use: whose, on what, and what was said so far. */
+/** Renders one use of break-glass: who used it, on which request, and the verdicts so far. */
 export function reviewParts(review: Review, now: number): readonly Piece[] {
   const { rule, verdicts } = review;
   const missing = rule.count - verdicts.length;

@@ -1,4 +1,4 @@
-// `revoke`: somebody's access ends now; said only after it was read back.
+// `revoke`: ends a grant at once, and confirms only after the removal was read back.
 
 import { endedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `shorten`: somebody who may countersign a grant lets it be shorter than it was asked for; never longer.
+// `shorten`: lets an approver reduce the duration of a requested grant. It can never lengthen one.
 
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

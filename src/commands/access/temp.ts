@@ -1,4 +1,4 @@
-// `temporary`: everything that ends or begins by itself: grants, planned starts, freezes.
+// `temporary`: lists everything that starts or ends by itself, such as grants, planned starts and freezes.
 
 import { code, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";

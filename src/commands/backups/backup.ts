@@ -1,4 +1,4 @@
-// `backup`: one backup now, made as its schedule would make it, and followed to its end.
+// `backup`: starts one backup the way its schedule would, and watches it until it ends.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { jobDraft } from "../../changes/drafts/job-from.ts";
@@ -14,7 +14,7 @@ import { postgresBackup } from "./providers/cloudnative-pg.ts";
 import { backupLabel, sourceKinds, systemLabelOf } from "./providers/system.ts";
 import { veleroBackup } from "./providers/velero.ts";
 
-/** Kubernetes' role `view` covers no custom resources, so following one takes rights too. */
+/** Kubernetes' role `view` covers no custom resources, so watching one needs rights too. */
 const createAndFollow = ["create", "get", "list", "watch"];
 
 export const backup = defineChange({

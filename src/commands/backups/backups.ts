@@ -1,4 +1,4 @@
-// `backups`: the last good backup of each system, and its age against the RPO.
+// `backups`: shows the last good backup of each system, and compares its age with the RPO.
 
 import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";

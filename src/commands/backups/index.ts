@@ -1,4 +1,4 @@
-// Verbs on backups.
+// Lists the verbs for backups.
 import { backup } from "./backup.ts";
 import { backups } from "./backups.ts";
 

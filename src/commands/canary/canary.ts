@@ -1,4 +1,5 @@
-// `canary`: shifts a route's weights step by step. The plan's change is the first step, and its end holds the rest.
+// `canary`: shifts a route's weights step by step.
+// The plan's change is the first step, and the plan's `end` holds the others.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
@@ -80,7 +81,7 @@ export const canary = defineChange({
 
 const seeWeights = ({ ref }: Live): string => `See its backends: \`/ops traffic ${typedName(ref)}\``;
 
-/** With its highest share in any rule. */
+/** Finds the backend that was typed, with its highest share in any rule. */
 function backendMeant(live: Live, typed: string): (Backend & { readonly percent: number }) | Refusal {
   const unfit = (says: string) => refuse("bad-argument", `${fullName(live.ref)} ${says}`, seeWeights(live));
   const rules = rulesIn(live.object)

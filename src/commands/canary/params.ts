@@ -1,4 +1,4 @@
-// The parameters of `canary`, with their limits.
+// Defines and validates the parameters of `canary`.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { flag, flagOf, readDuration, target, wholeNumber, word } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// `canary stop`: puts the weights back. That was approved with the start, so it needs no votes.
+// `canary stop`: restores the route's weights. That was approved with the start, so it needs no votes.
 
 import { message } from "../../core/messages/message.ts";
 import { defineOwn } from "../../core/verbs/action.ts";

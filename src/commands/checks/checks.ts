@@ -63,7 +63,7 @@ export const checks = defineRead({
   answer: ({ found, view, kept }) => ({ ...render(found, view), ...kept }),
 });
 
-/** An account's digest is read by a channel, and each channel must hear of a finding once. */
+/** A service account's digest is posted to a channel, and each channel must be told of a finding once. */
 const readerOf = ({ person, channelId, stepOf }: Asking): string =>
   person.runsAs === undefined ? person.account.userId : `${person.account.userId} ${channelId} ${stepOf ?? "report"}`;
 

@@ -1,4 +1,4 @@
-// Verbs on routine checks.
+// Lists the verbs for routine checks.
 import { checks } from "./checks.ts";
 
 export const checkVerbs = { title: "Routine checks", verbs: [checks] } as const;

@@ -1,4 +1,4 @@
-// `apply`: manifests of any kind the cluster knows, by server-side apply, with a diff per object.
+// `apply`: plans a server-side apply of manifests of any kind, with a diff for each object.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
@@ -21,9 +21,9 @@ import { readAsWords } from "./rights/read-as.ts";
 interface Facts {
   readonly cluster: string;
   readonly objects: readonly Prepared[];
-  /** Values that are not what was typed. */
+  /** Notes on values that were parsed differently from how they were typed. */
   readonly readAs: readonly string[];
-  /** The text of what can't be dry-run until these exist, or null. */
+  /** The manifests that can't be dry-run until `objects` exist, or null. */
   readonly later: string | null;
   readonly laterCount: number;
 }

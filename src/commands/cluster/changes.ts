@@ -1,4 +1,4 @@
-// `changes`: what changed here of late, newest first, for whoever is called at night.
+// `changes`: shows recent changes to a workload, namespace, node or cluster, newest first.
 
 import { changesKeptMs } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `cordon`: a node takes no new pods, as kubectl does it; what runs there keeps running.
+// `cordon`: marks a node unschedulable, as kubectl does. Its pods keep running.
 
 import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";

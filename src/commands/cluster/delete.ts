@@ -1,4 +1,4 @@
-// `delete`: one object is deleted, guarded by its uid.
+// `delete`: deletes one object, with its uid as a precondition.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
@@ -19,7 +19,7 @@ export const deleteObject = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  // The patch is what recovery bumps the version with.
+  // Recovery needs `patch` to bump the object's version.
   access: [{ listed: true, verbs: ["delete", "patch"] }],
   summary: "Delete one object",
   examples: ["delete job/report-2026-11-20", "delete production:shop/configmap/old-flags because nothing reads it"],

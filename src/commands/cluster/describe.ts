@@ -1,4 +1,4 @@
-// `describe`: one object with its recent events, as a page of its kind or as YAML; secret values never.
+// `describe`: shows one object as a summary or as YAML, with its recent events and without secret values.
 import { randomBytes } from "node:crypto";
 import { mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// `diagnose`: what is wrong with a workload, a namespace, a node or a cluster, since when, and the way out.
+// `diagnose`: finds what is wrong with a workload, namespace, node or cluster, since when, and how to fix it.
 
 import { ownTurn } from "../../core/async/turns.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
@@ -23,11 +23,11 @@ import { momentsIn } from "../diagnose/moments.ts";
 export interface Seen {
   readonly cluster: string;
   readonly diagnosis: Diagnosis;
-  /** What shows the trouble over time. */
+  /** Plots that show the problem over time. */
   readonly pictures: readonly Picture[];
-  /** What people who use it notice, a sentence each. */
+  /** Symptoms that users notice, one sentence each. */
   readonly symptoms: readonly string[];
-  /** Of outside systems. */
+  /** Links to pages of external systems. */
   readonly pages: readonly Page[];
 }
 

@@ -1,4 +1,4 @@
-// `diff`: what applying a manifest would change, without asking anybody for anything.
+// `diff`: shows what applying a manifest would change, without making a request.
 
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { type Attachment, code, message, type Part } from "../../core/messages/message.ts";
@@ -56,7 +56,7 @@ export const diff = defineRead({
     const written = { manifests, text: args.manifest, documents: stages.now };
     const all = await prepareAll(cluster, written, { conflicts: "take", namespace: args.namespace ?? null });
     if (isRefusal(all)) return all;
-    // Only now everything is known that must not be shown.
+    // Hide values last, when all that must be hidden is known.
     const shown = cluster.hide(all.flatMap(({ live, after }) => [live, after].map(meaningOrNull)));
     const diffs: ObjectDiff[] = [];
     for (const [index, prepared] of all.entries()) {
@@ -107,7 +107,10 @@ export const diff = defineRead({
 
 const meaningOrNull = (object: KubeObject | null): KubeObject | null => (object === null ? null : meaningOf(object));
 
-/** Wherever they say that they are; of a kind that other documents only define, nobody knows where. */
+/**
+ * Returns the objects that the documents name. A kind that is only being defined has no known scope, so the whole
+ * cluster counts.
+ */
 async function objectsIn(
   cluster: Cluster,
   documents: readonly ManifestDocument[],

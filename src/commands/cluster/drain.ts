@@ -1,4 +1,4 @@
-// `drain`: a node is cordoned and its pods are evicted, one after another, as kubectl does it.
+// `drain`: cordons a node and evicts its pods one after another, as kubectl does.
 
 import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at, numberAt } from "../../core/json/json.ts";
@@ -106,7 +106,7 @@ interface Asked {
   readonly force: boolean;
 }
 
-/** What is lost for good is asked for by name, with all the flags that it takes at once. */
+/** Refuses permanent loss unless a flag allows it. The hint lists all the flags that are needed. */
 function notAsked(leaving: readonly Leaving[], { name, deleteEmptydirData, force }: Asked): Refusal | null {
   const losing = deleteEmptydirData ? [] : leaving.filter(({ fate }) => fate.loses.length > 0);
   const alone = force ? [] : leaving.filter(({ fate }) => fate.isUnmanaged);

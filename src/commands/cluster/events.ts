@@ -1,4 +1,4 @@
-// `events`: what Kubernetes says happened, newest first.
+// `events`: shows Kubernetes events, newest first.
 
 import { message, type Part } from "../../core/messages/message.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";

@@ -1,4 +1,5 @@
-// `get`: objects as kubectl prints them, by the server's own table. Secrets show names and ages only, as the server's table does.
+// `get`: lists objects in the API server's table format, as kubectl does.
+// For Secrets it shows only what the server's table has, such as names and ages.
 
 import type { Kind } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
@@ -108,7 +109,7 @@ interface Place {
   readonly namespace?: string | undefined;
 }
 
-/** The same question about another kind. */
+/** Formats the same command for another kind. */
 function commandOf({
   kind: { name },
   ...args
@@ -118,7 +119,7 @@ function commandOf({
   return (kind: string) => `get ${kind}${name === undefined ? "" : `/${name}`}${where}${on}`;
 }
 
-/** null for all of them, and for what is in none. */
+/** Returns null for all namespaces, and for cluster-scoped kinds. */
 function namespaceOf(kind: Kind, args: Place) {
   return kind.namespaced && !args.allNamespaces ? (args.namespace ?? null) : null;
 }

@@ -1,4 +1,4 @@
-// `history`: the revisions that a rollback can go to.
+// `history`: lists the revisions that a workload can be rolled back to.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { riskParts } from "../../changes/render/request.ts";

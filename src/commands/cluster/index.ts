@@ -1,4 +1,4 @@
-// Verbs on what runs in clusters.
+// Lists the verbs that read and change Kubernetes objects.
 import { apply } from "./apply.ts";
 import { changes } from "./changes.ts";
 import { cordon } from "./cordon.ts";

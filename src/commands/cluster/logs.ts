@@ -1,4 +1,4 @@
-// `logs`: the last lines of a container, from a pod or from a workload's newest pod that has trouble.
+// `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
@@ -90,7 +90,7 @@ export const logs = defineRead({
   },
 });
 
-/** As a terminal shows them: programs colour their lines, sometimes within a word, and nobody searches for that. */
+/** Strips colour codes, which programs put even inside words and nobody searches for. */
 function linesOf(text: string): readonly string[] {
   const plain = withoutColours(text);
   return plain.split(/\r*\n/).filter((line) => line !== "");

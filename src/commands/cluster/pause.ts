@@ -1,4 +1,4 @@
-// `pause`: a Deployment's rollout stops where it is.
+// `pause`: pauses the rollout of a Deployment or an Argo Rollout.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";

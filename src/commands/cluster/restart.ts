@@ -1,4 +1,4 @@
-// `restart`: every pod of a workload is replaced, by kubectl's own annotation on the pod template.
+// `restart`: replaces every pod of a workload, by setting kubectl's annotation on the pod template.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";

@@ -1,4 +1,4 @@
-// `resume`: a paused Deployment's rollout goes on.
+// `resume`: continues the paused rollout of a Deployment or an Argo Rollout.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { boundTo, draft, patchOf, spoken } from "../../changes/drafts/change.ts";

@@ -1,4 +1,4 @@
-// `rollback`: back to an earlier revision, by kubectl's own algorithm for each kind of workload.
+// `rollback`: returns a workload to an earlier revision, with kubectl's algorithm for each kind.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { draft, jsonPatch, spoken, strategicMerge } from "../../changes/drafts/change.ts";
@@ -98,7 +98,7 @@ export const rollback = defineChange({
       );
     }
     const better = lastReady(revisions, mapAt(live.object, "spec", "template"));
-    // Back and forth between two tries of the same would never mend anything.
+    // Switching between two revisions that differ only by a restart would fix nothing.
     if (args.to === undefined && asked === undefined && better !== null && isOnlyRestarted(live, wanted))
       return onlyRestarted(name, wanted, better);
     const facts = templateFacts(live);
@@ -129,7 +129,9 @@ export const rollback = defineChange({
   },
 });
 
-/** A new plan finds it by its template: "the previous one" may be the broken one by now, and numbers move. */
+/**
+ * A replan finds the revision by its template: "the previous one" may be the broken one by then, and numbers change.
+ */
 function revisionAskedFor({ call: { body } }: ObjectChange, revisions: readonly Revision[]): Revision | Refusal {
   const template = mapAt(listAt(body)[0], "value");
   return (
@@ -149,7 +151,7 @@ function onlyRestarted(name: string, wanted: Revision, better: Revision): Refusa
   return refuse("already-so", says, `${bestWords(better)}. Type \`/ops ${command}\``, [{ label, command }]);
 }
 
-/** What the images alone do not tell, and where to go instead. */
+/** Notes what differs if the images are the same, and names a healthier revision if there is one. */
 function imageNotes(live: Workload, wanted: Revision, better: Revision | null): readonly string[] {
   const now = mapAt(live.object, "spec", "template");
   const differs = isOnlyRestarted(live, wanted) ? "it only differs by a restart" : "other fields change";

@@ -1,4 +1,4 @@
-// `run`: a CronJob's job at once.
+// `run`: starts a Job from a CronJob at once.
 
 import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { defineChange } from "../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// `scale`: another number of replicas, by the scale subresource as kubectl does it.
+// `scale`: sets a workload's number of replicas through the scale subresource, as kubectl does.
 
 import { goalOf, patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, mergePatch, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
@@ -27,7 +27,7 @@ const replicas = { usage: "N", summary: "the number of replicas", min: 0, max: 1
 
 interface Facts {
   readonly live: WorkloadWithRollouts;
-  /** Of a Rollout, the object itself. */
+  /** The Scale subresource; for a Rollout, the object itself. */
   readonly scale: KubeObject;
 }
 
@@ -130,7 +130,7 @@ function ownPodsOnly(live: WorkloadWithRollouts, usual: Draft): Draft {
   };
 }
 
-/** Only what is true of this change: more pods disrupt none, and an autoscaler rests while there are no replicas. */
+/** Keeps only the risks that apply: scaling up disrupts no pod, and an autoscaler is inactive at zero replicas. */
 function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from: number; to: number }) {
   const disruptionBudgets = to > from ? [] : neighbours.disruptionBudgets;
   const autoscalers = to === 0 ? [] : neighbours.autoscalers;
@@ -138,7 +138,7 @@ function ownerFacts({ object, ref, neighbours }: Workload, { from, to }: { from:
   return isAppliedWith(object, "spec", "replicas") ? facts : facts.filter(({ kind }) => kind !== "kubectl-owns");
 }
 
-/** The Scale that the dry run shows does not tell of it: a StatefulSet may delete the claims of the pods that go. */
+/** A StatefulSet may delete the claims of removed pods. The Scale in the dry run does not show that. */
 function lostClaims({ object, ref }: Workload, isDown: boolean): readonly RiskFact[] {
   const policy = textAt(object, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled");
   if (!isDown || policy !== "Delete") return [];

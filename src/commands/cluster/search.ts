@@ -1,4 +1,4 @@
-// `search`: words in the logs of pods, also of those that are gone, in whatever log system the company has.
+// `search`: searches pod logs, including those of deleted pods, in the configured log system.
 
 import { waitingFor } from "../../core/async/waiting.ts";
 import {

@@ -1,4 +1,4 @@
-// `set image`: other images for a workload's containers, as kubectl set image.
+// `set image`: changes the images of a workload's containers, as `kubectl set image` does.
 
 import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
@@ -95,7 +95,7 @@ const imagePattern = /^\w[\w./-]*(:\d+\/[\w./-]+)?(:\w[\w.-]{0,127})?(@sha256:[0
 
 interface Has {
   readonly containers: readonly Container[];
-  /** In full. */
+  /** The workload's full name. */
   readonly name: string;
 }
 

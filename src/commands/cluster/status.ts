@@ -1,4 +1,4 @@
-// `status`: what runs and what is not well, from the watch caches: all clusters, one, a namespace, a workload.
+// `status`: shows the health of all clusters, one cluster, a namespace or a workload, from the watch caches.
 
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import type {
@@ -25,7 +25,7 @@ interface Seen {
   readonly cluster: string;
   readonly environment: string;
   readonly scope: OverviewScope;
-  /** null while the cache is not warm or the cluster is away from the start. */
+  /** null while the cache is not warm, or if the cluster has been unreachable since start-up. */
   readonly overview: Overview | null;
   /** Whether that is only because the bot has just started. */
   readonly isLoading: boolean;
@@ -62,7 +62,10 @@ interface Told {
   readonly away: readonly PartHealth[];
 }
 
-/** The parts are as of some seconds ago: of a cluster that is shown live, or only being read, nothing is said that it belies. */
+/**
+ * Merges in component health, which is some seconds old. A cluster that is shown live or is still loading is not
+ * reported as down.
+ */
 function told(looked: readonly Seen[], parts: readonly PartHealth[]): Told {
   const partOf = (cluster: string) => parts.find(({ kind, name }) => kind === "cluster" && name === cluster);
   const seen = looked.map((one) => {
@@ -93,7 +96,7 @@ async function lookOver(clusters: Clusters, target: Target): Promise<readonly Se
   );
   const refused = looked.map(({ overview }) => overview).find((overview) => isRefusal(overview));
   const seen = looked.flatMap(({ place, overview }) => (isRefusal(overview) ? [] : [seenOf(place, overview)]));
-  // Of several clusters, those are shown that may be seen.
+  // With several clusters, show those that the person may see.
   return seen.length === 0 && refused !== undefined ? refused : seen;
 }
 
@@ -128,13 +131,16 @@ function scopeOf(target: Target): OverviewScope {
   }
 }
 
-/** Rows of workloads that are well beyond these are counted, not listed; what is not well is always listed. */
+/** Healthy workloads beyond this many rows are only counted. Unhealthy ones are always listed. */
 const listedWhenWell = 15;
-/** So many workloads are told why, and pods listed; the rest is counted. */
+/** How many workloads get an explanation, and how many pods are listed. The rest are counted. */
 const toldWhy = 5;
 const listedPods = 10;
 
-/** What was rendered of an overview, by its identity: many ask for the same within a second, and it is pure. */
+/**
+ * Caches the rendered message by overview identity. Many people ask for the same within a second, and rendering is
+ * pure.
+ */
 const rendered = new WeakMap<Overview, { readonly of: readonly Seen[]; readonly message: Message }>();
 
 function render(seen: readonly Seen[]): Message {
@@ -164,7 +170,7 @@ function renderAnew(seen: readonly Seen[]): Message {
   return message(summaryOf(seen, troubled), parts);
 }
 
-/** Never says healthy of what is not known, or known to be old. */
+/** Never reports unknown or outdated state as healthy. */
 function summaryOf(seen: readonly Seen[], troubled: readonly WorkloadRow[]): string {
   const those = (label: string, wanted: (one: Seen) => boolean): string => {
     const names = seen.filter(wanted).map((one) => one.cluster);
@@ -262,14 +268,14 @@ function known(one: Seen, overview: Overview): readonly Part[] {
   return parts;
 }
 
-/** Before anything that looks like today's. */
+/** Warns that the data is out of date. It goes before anything that could look current. */
 function oldParts({ cluster }: Seen, { live, asOf }: Overview): readonly Part[] {
   if (live) return [];
   const text = [bold("Out of date:"), ` ${cluster} is unreachable. This is from `, time(asOf), "."];
   return [{ kind: "text", icon: "warn", text }];
 }
 
-/** A message of Slack holds one table: beside another one, pods are lines, which a phone can wrap. */
+/** A Slack message holds one table. If there is one already, pods are shown as lines, which a phone can wrap. */
 function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly Part[] {
   const shown = troubled.slice(0, listedPods);
   if (shown.length === 0) return [];
@@ -285,7 +291,7 @@ function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly 
   return [{ kind: "table", columns: ["POD", "REASON", "RESTARTS", "SINCE"], rows }];
 }
 
-/** At 03:00 the next step is a button. */
+/** Offers the next steps for failing workloads as buttons. */
 function suggestions(bad: readonly WorkloadRow[], troubled: readonly TroubledPod[]): readonly Part[] {
   const hasTrouble = ({ object }: WorkloadRow) =>
     troubled.some((pod) => pod.namespace === object.namespace && pod.name.startsWith(`${object.name}-`));

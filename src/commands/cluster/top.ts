@@ -1,4 +1,4 @@
-// `top`: what pods or nodes use now, from the metrics API.
+// `top`: shows the current CPU and memory use of pods or nodes, from the metrics API.
 
 import { message } from "../../core/messages/message.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
@@ -69,7 +69,7 @@ export const top = defineRead({
   },
 });
 
-/** null for all of them, and for nodes, which are in none. */
+/** Returns null for all namespaces, and for nodes. */
 function namespaceOf(args: {
   readonly what: "pods" | "nodes";
   readonly allNamespaces: boolean;

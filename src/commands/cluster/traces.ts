@@ -1,4 +1,4 @@
-// `traces`: the requests of a service that failed, then the slowest, in whatever trace system the company has.
+// `traces`: shows a service's failed traces, then its slowest, from the configured trace system.
 
 import { waitingFor } from "../../core/async/waiting.ts";
 import { formatServer, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
@@ -17,7 +17,7 @@ const since = { usage: "DURATION", summary: "how far to look back, 1h by default
 const usualMs = 3_600_000;
 /** Few keep traces for longer. */
 const sinceMostMs = 30 * 86_400_000;
-/** Of each sort, so that many failures don't hide what is slow. */
+/** Applies to failed and to slow traces separately, so that many failures don't hide what is slow. */
 const rowsMost = 5;
 
 export const traces = defineRead({
@@ -30,7 +30,7 @@ export const traces = defineRead({
     service: word({ usage: "SERVICE", summary: "the service, as the trace system names it" }),
     since: flagOf(since, withExample("traces checkout --since 1h", readSince)),
     operation: flag({ usage: "NAME", summary: "only this operation of the service" }),
-    // The channel's would hide traces that don't say where they come from.
+    // The channel's default namespace would hide traces that name no namespace.
     namespace: { ...flag({ usage: "NAMESPACE", summary: "only what ran in this namespace" }), isTypedOnly: true },
     cluster: flag({ usage: "CLUSTER", summary: "ask the trace system of this cluster" }),
     system: flag({ usage: "NAME", summary: "ask this trace system, where there are several" }),
@@ -72,7 +72,7 @@ export const traces = defineRead({
   answer: (found) => tracesMessage(found),
 });
 
-/** Only for whom all traces may be shown: the names of all services are told here. */
+/** Call it only for a person who may see all traces, because the refusal reveals service names. */
 async function serviceNamed({ traces: kept, title }: TraceServer, typed: string): Promise<string | Refusal> {
   const known = await waitingFor(title, kept.services());
   if (isRefusal(known)) return known;

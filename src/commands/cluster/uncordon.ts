@@ -1,4 +1,4 @@
-// `uncordon`: a node takes new pods again, as kubectl does it.
+// `uncordon`: marks a node schedulable again, as kubectl does.
 
 import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// `who-can`: whom a cluster's roles and bindings let do something, as far as the asker may read them.
+// `who-can`: lists who may do something in a cluster, from the roles and bindings that the requester may read.
 
 import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";

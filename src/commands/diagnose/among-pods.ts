@@ -1,4 +1,4 @@
-// Pods that show the same sign are one finding, on the workload that they are of.
+// Groups pods that show the same symptom, so that they make one finding on their workload.
 
 import { kept } from "../../core/async/kept.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -11,11 +11,11 @@ import { isOverAndDone } from "./over.ts";
 import { earliest, momentAt } from "./times.ts";
 import { firstSeen, type World } from "./world.ts";
 
-/** The same sign in several pods: what is equal in `key` is one. */
+/** Pods of one workload whose symptoms have the same `key`. */
 export interface Group<S> {
   readonly workload: KubeObject;
   readonly pods: readonly KubeObject[];
-  /** Of the first pod by name. */
+  /** The symptom of the first pod by name. */
   readonly sign: S;
   readonly since: number | null;
 }
@@ -45,7 +45,7 @@ export function amongPods<S extends Sign>(world: World, sign: (pod: KubeObject) 
   });
 }
 
-/** What every finding among pods has in common. */
+/** Returns the fields that every finding about a group of pods shares. */
 export const onWorkload = ({ workload, pods, since }: Group<Sign>): Pick<Finding, "object" | "since" | "harmed"> => ({
   object: nameOf(workload),
   since,
@@ -59,7 +59,10 @@ export function countOf(world: World, { workload, pods }: Group<Sign>): string {
   return pods.length >= all ? `all ${all} pods` : `${pods.length} of ${all} pods`;
 }
 
-/** Neither finished nor on its way out. What failed as a whole is replaced by its controller, and only a Job counts it. */
+/**
+ * True for a pod that is neither finished nor being deleted. A controller replaces a failed pod, so that counts only
+ * under a Job or without an owner.
+ */
 export const isWanted = (pod: KubeObject): boolean =>
   textAt(pod, "metadata", "deletionTimestamp") === "" &&
   textAt(pod, "status", "phase") !== "Succeeded" &&
@@ -68,14 +71,17 @@ export const isWanted = (pod: KubeObject): boolean =>
 
 const podsThatCount = kept((world: World) => world.all("Pod").filter((pod) => !isOverAndDone(world, pod)));
 
-/** The workload has fewer ready pods than it wants; nothing makes up for a pod that stands alone. */
+/** True if the workload has fewer ready pods than it wants. Always true for other kinds, such as a bare pod. */
 export function isShort(workload: KubeObject): boolean {
   if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(textAt(workload, "kind"))) return true;
   const { ready, desired } = workloadState(workload);
   return ready < desired;
 }
 
-/** When a pod began to be in trouble: the first of the events with these reasons, else when it stopped being ready. */
+/**
+ * Returns when a pod's problem began: the earliest of its events with these reasons and the time it stopped being
+ * ready.
+ */
 export function troubledSince(world: World, pod: KubeObject, reasons: readonly string[]): number | null {
   const told = world.events(nameOf(pod)).filter((event) => reasons.includes(textAt(event, "reason")));
   const ready = conditionOf(pod, "Ready");

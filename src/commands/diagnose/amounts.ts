@@ -1,4 +1,4 @@
-// Amounts as quotas list them: `limits.cpu=1,requests.memory=2Gi`.
+// Parses and adds resource amounts in the format of quota messages: `limits.cpu=1,requests.memory=2Gi`.
 import { bytesOf, cpuMillicores, quantity } from "../../kubernetes/quantity.ts";
 
 export type Amounts = ReadonlyMap<string, string>;
@@ -11,7 +11,7 @@ export const amountsIn = (text: string): Amounts =>
     }),
   );
 
-/** `used` and `more` of them `times`, in the unit that people write. */
+/** Returns `used + more * times`, in the unit that people write. */
 export function sum(name: string, used: string, more: string, times: number): string {
   if (name.endsWith("cpu")) {
     const milli = cpuMillicores(used) + cpuMillicores(more) * times;

@@ -1,9 +1,9 @@
-// Jobs that pods wait for before they start: a migration before the release that needs it.
+// Detects Jobs that a pod's init container waits for, such as a migration before a release.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { nameOf } from "./named.ts";
 
-/** Its init container runs on without an error, and no other container has begun. */
+/** Returns the init container that is still running while the pod is pending. */
 export function waitingInit(pod: KubeObject): Json | undefined {
   if (textAt(pod, "status", "phase") !== "Pending") return undefined;
   const running = listAt(pod, "status", "initContainerStatuses")
@@ -15,7 +15,10 @@ export function waitingInit(pod: KubeObject): Json | undefined {
   );
 }
 
-/** The Job is named in what waits, or runs the same program: nothing else says what an init container waits for. */
+/**
+ * Guesses that the pod waits for the Job if the init container names it, or if both use the same image. Nothing else
+ * says what an init container waits for.
+ */
 export function isAwaited(job: KubeObject, pod: KubeObject): boolean {
   const [{ namespace, name }, init] = [nameOf(job), waitingInit(pod)];
   if (init === undefined || nameOf(pod).namespace !== namespace) return false;

@@ -1,4 +1,4 @@
-// What stands behind a service's and an ingress' address.
+// Finds the pods, endpoints and workloads behind a Service or an Ingress.
 
 import { kept } from "../../core/async/kept.ts";
 import { at, type Json, listAt } from "../../core/json/json.ts";
@@ -45,7 +45,7 @@ export function endpointsChangedAt(world: World, service: KubeObject): number | 
   return times.length === 0 ? null : Math.max(...times);
 }
 
-/** What the cluster itself found behind a service; null where its EndpointSlices were not read. */
+/** Returns the endpoints that the cluster lists for a service; null if its EndpointSlices were not read. */
 export function endpointsOf(world: World, service: KubeObject): readonly Json[] | null {
   const slices = slicesOf(world, service);
   return slices.length === 0 ? null : slices.flatMap((slice) => listAt(slice, "endpoints"));
@@ -54,7 +54,7 @@ export function endpointsOf(world: World, service: KubeObject): readonly Json[] 
 export const hasReadyEndpoint = (world: World, service: KubeObject): boolean =>
   endpointsOf(world, service)?.some((endpoint) => at(endpoint, "conditions", "ready") !== false) === true;
 
-/** An ingress, and the workloads that people reach by it and these services: who asks about them wants to know. */
+/** Returns the ingress and the workloads behind these services, so that their diagnoses show the ingress's problems. */
 export function reachedBy(world: World, ingress: KubeObject, names = backendsOf(ingress)): readonly Named[] {
   const { namespace } = nameOf(ingress);
   const services = names

@@ -1,7 +1,7 @@
-// What programs and servers say, as short as people read it.
+// Redacts and shortens messages from programs and servers.
 import { redact } from "../../core/secrets/secrets.ts";
 
-/** Redacted before it is cut: half a secret has no shape. */
+/** Redacts before it cuts, because half a secret matches no pattern. */
 export function brief(text: string, most: number): string {
   // To look for secrets in a whole log on one line would take long.
   const clean = redact(text.slice(0, 20 * most));

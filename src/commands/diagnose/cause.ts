@@ -1,8 +1,8 @@
-// A cause of trouble: a pure check over the facts, and its entry on the page of causes.
+// Defines a diagnosis cause: a pure check over the cluster's facts, and its entry in the docs.
 import type { Finding } from "./finding.ts";
 import type { World } from "./world.ts";
 
-/** In the order in which trouble spreads: what is found in one can explain what is found in those after it, never before. */
+/** In the order in which problems spread: a finding can explain findings in later layers, never in earlier ones. */
 export const layers = [
   "control plane",
   "node",
@@ -26,11 +26,11 @@ export interface Cause {
   /** Stable: scripts and runbooks name it. */
   readonly slug: string;
   readonly layer: Layer;
-  /** Nothing fails because of it yet. It is told in a small line, and where it weighs less than 50 only when asked for with --why. */
+  /** Nothing fails because of it yet. It is shown in a small line, and below weight 50 only with --why. */
   readonly isRisk?: true;
-  /** The layers whose trouble can bring it about, where not every earlier one can: no crash makes a certificate expire. */
+  /** The layers that can cause it, if not every earlier one can: no crash makes a certificate expire. */
   readonly comesFrom?: readonly Layer[];
-  /** For the page of causes, a sentence or two each. */
+  /** `means`, `shownBy` and `mend` are for the docs page of causes, a sentence or two each. */
   readonly means: string;
   readonly shownBy: string;
   readonly mend: string;

@@ -1,10 +1,10 @@
-// When an object was last changed, and by what, as its managed fields tell.
+// Reads from managed fields when an object was last changed and by whom, as evidence for a finding.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Evidence } from "./finding.ts";
 import { momentAt } from "./times.ts";
 
-/** A change this long before the trouble may be behind it. */
+/** A change up to this long before the problem may have caused it. */
 const shortlyMs = 30 * 60_000;
 
 /** The last change by hand or by a tool, if it came shortly before `since`; nothing otherwise. */

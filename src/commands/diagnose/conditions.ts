@@ -1,4 +1,4 @@
-// The conditions in an object's status.
+// Reads the conditions in a Kubernetes object's status.
 
 import { kept } from "../../core/async/kept.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
@@ -20,11 +20,11 @@ export const conditionOf = (object: Json | undefined, type: string): Json | unde
 export const isTrue = (object: Json | undefined, type: string): boolean =>
   textAt(conditionOf(object, type), "status") === "True";
 
-/** Since when it is as it is. */
+/** Returns when the condition last changed. */
 export const changedAt = (object: Json | undefined, type: string): number | null =>
   momentAt(conditionOf(object, type), "lastTransitionTime");
 
-/** All that a condition tells. */
+/** A parsed status condition. */
 export interface Condition {
   readonly isTrue: boolean;
   readonly isFalse: boolean;
@@ -33,7 +33,7 @@ export interface Condition {
   readonly since: number | null;
 }
 
-/** null where the object does not say. */
+/** null if the object has no such condition. */
 export function conditionIn(object: Json | undefined, type: string): Condition | null {
   const found = conditionOf(object, type);
   if (found === undefined) return null;

@@ -1,4 +1,4 @@
-// A pod's containers, each with its specification and its status.
+// Reads a pod's containers, each with its spec and status, and decides whether one is failing.
 import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { momentAt } from "./times.ts";
@@ -9,10 +9,10 @@ export interface Container {
   readonly spec: Json;
   readonly isReady: boolean;
   readonly restarts: number;
-  /** Why it waits, in Kubernetes' word, and the server's sentence; "" where it does not. */
+  /** The waiting reason, with its message in `waitsBecause`; "" if the container is not waiting. */
   readonly waits: string;
   readonly waitsBecause: string;
-  /** Its last end, of this run or the one before; null where it never ended, or ended well. */
+  /** The last termination, of this run or the one before; null if it never terminated, or exited cleanly. */
   readonly end: Ending | null;
 }
 
@@ -72,14 +72,14 @@ export function isFailing(container: Container, now: number): boolean {
   return now - ended < recentMs;
 }
 
-/** A container that ran for so long since its last end is well again. */
+/** A container that has run this long since its last termination is healthy again. */
 export const recentMs = 10 * 60_000;
 
 const youngMs = 2 * 60 * 60_000;
 
 /**
- * About when a container that runs again first ended: its pod tells only of the last end, and how many there were. Of an older pod
- * nothing tells, since some restarts may be of last week.
+ * Estimates when a running container first terminated: the status has only the last termination and the restart count.
+ * Returns null for an older pod, whose restarts may be from last week.
  */
 export function firstEndOf(pod: KubeObject, { waits, restarts, end }: Container): number | null {
   const [start, last] = [momentAt(pod, "status", "startTime"), end?.finishedAt ?? null];

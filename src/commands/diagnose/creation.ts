@@ -1,4 +1,4 @@
-// Pods that a workload wants and the API server refuses to create, in its words.
+// Finds workloads whose pods the API server refuses to create, with its error message.
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { conditionIn } from "./conditions.ts";
@@ -8,9 +8,9 @@ import { earliest } from "./times.ts";
 import { firstSeen, lastSeen, type World } from "./world.ts";
 
 export interface Uncreated {
-  /** At the top: the Deployment, not its ReplicaSet. */
+  /** The top-level workload: the Deployment, not its ReplicaSet. */
   readonly workload: KubeObject;
-  /** The API server's sentence. */
+  /** The API server's error message. */
   readonly said: string;
   readonly since: number | null;
   readonly missing: number;
@@ -18,7 +18,7 @@ export interface Uncreated {
   readonly release: Release | null;
 }
 
-/** Controllers try again ever more rarely, at last each 17 minutes (client-go's default rate limiter). */
+/** Controllers back off to one retry every 17 minutes (client-go's default rate limiter). */
 const retryMs = 20 * 60_000;
 
 export function uncreated(world: World): readonly Uncreated[] {

@@ -1,4 +1,4 @@
-// Custom resources, as far as they are alike: most operators keep a condition Ready.
+// Reads the state of custom resources through what most operators share: a Ready condition.
 
 import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
@@ -12,7 +12,10 @@ export const isCustomApi = (apiVersion: string): boolean =>
 export const isArgoRollout = (object: KubeObject): boolean =>
   object.kind === "Rollout" && textAt(object, "apiVersion").startsWith("argoproj.io/");
 
-/** It tells its own state. `logs` and `rollback` don't take it for a workload, so a finding about pods stays on what it made. */
+/**
+ * True for a custom resource that reports its own state. `logs` and `rollback` don't treat it as a workload, so a
+ * finding about pods stays on the workload that it created.
+ */
 export const tellsItsState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && (isArgoRollout(object) || conditionOf(object, "Ready") !== undefined);
 

@@ -1,4 +1,4 @@
-// What is wrong, and since when: pure, from facts alone.
+// Computes a diagnosis, the ranked causes and when they began, as a pure function of the facts.
 
 import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../kubernetes/health.ts";
@@ -20,19 +20,19 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   readonly since: number | null;
   /** The likeliest first. */
   readonly causes: readonly Ranked[];
-  /** What may fail later. */
+  /** Things that may fail later. */
   readonly risks: readonly Ranked[];
-  /** What was looked at around a failing workload and is well. */
+  /** The healthy things around a failing workload that were inspected. */
   readonly unaffected: readonly string[];
   /** What a rollout of the target still waits for; null where none is under way. */
   readonly rollout: string | null;
-  /** Kind → how many were looked at. */
+  /** The number of inspected objects, by kind. */
   readonly lookedAt: Readonly<Record<string, number>>;
 }
 
-/** From here on one cause is taken for proven. */
+/** A cause of at least this weight counts as proven. */
 const sureFrom = 70;
-/** A second cause this close leaves it open. */
+/** A second cause within this weight makes the diagnosis unsure. */
 const closeBy = 15;
 
 export function diagnose(facts: Facts, causes = known): Diagnosis {
@@ -43,7 +43,7 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
       return [cause, { ...withChanges(facts, finding), next, cause: cause.slug }] as const;
     }),
   );
-  // What has nothing to do with the target may be as loud as it likes.
+  // Findings that are unrelated to the target are dropped, however severe.
   const isTold = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
   const about = ranked(world, found)
     .map((one) => ({ ...one, explains: one.explains.filter(isTold), isRisk: one.isRisk || isSilenced(facts, one) }))
@@ -65,11 +65,11 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
   };
 }
 
-/** Somebody knows of it and has decided that it can wait: worth a look, and no cause. */
+/** Somebody silenced the alert and so decided that it can wait: it counts as a risk, not a cause. */
 const isSilenced = ({ signals }: Facts, { says }: Finding): boolean =>
   signals.some((signal) => signal.isSilenced === true && signal.says === says);
 
-/** A risk that weighs less is told only when asked for. */
+/** A risk that weighs less is shown only on request. */
 const loudFrom = 50;
 const mostRisks = { short: 2, whole: 8 };
 

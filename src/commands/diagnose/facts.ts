@@ -1,4 +1,4 @@
-// What was read of the world around a target: all that a verdict may rest on.
+// Types for the facts that are read about a target: the only input of a diagnosis.
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Signalled } from "../../core/ports/signals.ts";
 import type { Named } from "./named.ts";
@@ -6,11 +6,11 @@ import type { Named } from "./named.ts";
 export interface Facts {
   /** When they were read, in ms. */
   readonly at: number;
-  /** What the question is about; null: the whole cluster. A kind `Namespace` means everything in it. */
+  /** The subject of the diagnosis; null for the whole cluster. A `Namespace` means everything in it. */
   readonly target: Named | null;
   /** Whole objects with apiVersion and kind, Kubernetes events among them; their order never matters. */
   readonly objects: readonly KubeObject[];
-  /** Named by others, looked up, and not there. */
+  /** Objects that others refer to, and that were looked up and do not exist. */
   readonly absent: readonly Named[];
   readonly logs: readonly LogEnd[];
   readonly certificates: readonly Certificate[];
@@ -18,13 +18,13 @@ export interface Facts {
   /** The other workloads of its namespace, as the watch caches know them. */
   readonly neighbours: readonly Neighbour[];
   readonly signals: readonly Signalled[];
-  /** The newest first; absent where nobody watched. */
+  /** Newest first; absent if changes were not watched. */
   readonly changes?: readonly UsedChange[];
   /** What could not be read, each as a short sentence. */
   readonly unread: readonly string[];
 }
 
-/** A release of Helm whose newest revision failed, or is pending for long. */
+/** A Helm release whose newest revision failed, or has been pending for long. */
 export interface HelmRelease {
   readonly namespace: string;
   readonly name: string;
@@ -49,12 +49,12 @@ export interface UsedChange {
   readonly isDeletion: boolean;
   /** In ms. */
   readonly at: number;
-  /** null where nothing tells. */
+  /** null if unknown. */
   readonly by: string | null;
   readonly pods: readonly Named[];
 }
 
-/** What a certificate in a Secret tells everybody; its key is never read. */
+/** The public fields of a certificate in a Secret; its key is never read. */
 export interface Certificate {
   readonly secret: Named;
   /** DNS names that it is for. */

@@ -1,4 +1,4 @@
-// What a check found: a cause, what shows it, and the way out.
+// Types for a diagnosis finding: its cause, its evidence and the next steps.
 import type { Named } from "./named.ts";
 
 export interface Evidence {
@@ -6,12 +6,12 @@ export interface Evidence {
   readonly says: string;
   /** How much it speaks for the cause: 100 proves it, under 50 it is a hint. */
   readonly weight: number;
-  /** The finding's own sentence says it already. */
+  /** The finding's own sentence already says this. */
   readonly isSaid?: true;
 }
 
 export type Next =
-  /** A command of the bot, `VERB OBJECT FLAGS`, typed by a button; a change goes through its usual approvals. */
+  /** A bot command, `VERB OBJECT FLAGS`, that a button runs. A change goes through its usual approvals. */
   | {
       readonly kind: "run";
       readonly label: string;
@@ -21,20 +21,20 @@ export type Next =
       readonly words?: string;
       readonly flags?: string;
     }
-  /** What a person changes by hand: the sentence, and what to paste where there is something. */
+  /** A manual change: the instruction, and optional text to paste. */
   | { readonly kind: "edit"; readonly says: string; readonly paste?: string };
 
 export interface Finding {
   /** The slug of its cause. */
   readonly cause: string;
-  /** What is to be mended. */
+  /** The object to fix. */
   readonly object: Named;
-  /** In ms; null where nothing tells. */
+  /** In ms; null if unknown. */
   readonly since: number | null;
   /** One sentence for a phone, without a full stop. */
   readonly says: string;
   readonly evidence: readonly Evidence[];
-  /** What shows the damage directly, such as the pods that can't start. What depends on these is harmed too. */
+  /** The directly affected objects, such as the pods that can't start. Their dependents are affected too. */
   readonly harmed: readonly Named[];
   readonly next: readonly Next[];
 }

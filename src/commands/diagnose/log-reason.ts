@@ -1,4 +1,4 @@
-// The line of a log that says why a program ended.
+// Extracts the log line that says why a program exited.
 
 import { isJsonObject, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
@@ -8,13 +8,13 @@ import { brief } from "./brief.ts";
 /** Where programs put the reason: the last such line before the stack trace. */
 const telling = /panic|fatal|error|exception|not set|missing|refused|denied|no such|cannot|can't|failed|invalid/i;
 const trace = /^\s+at |^\s*\.\.\. \d+ more|^goroutine \d+|^\t|^\s*File "|^Traceback|^main\.|^\s*\^/;
-/** What stands before the reason itself. */
+/** Timestamps and levels before the reason itself. */
 const preface =
   /^(?:\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*)?(?:\[?(?:error|fatal|panic|critical|err)\]?[:\s]\s*|Exception in thread "[^"]*"\s*)*/i;
 
 const longest = 160;
 
-/** "" where no line tells. */
+/** Returns "" if no line gives a reason. */
 export function reasonIn(log: string): string {
   const lines = withoutColours(log)
     .split(/\r?\n/)
@@ -24,7 +24,7 @@ export function reasonIn(log: string): string {
   return brief((fromJson(last) ?? last).replace(preface, "").replaceAll(/\s+/g, " ").trim(), longest);
 }
 
-/** Structured lines say it in one of these. */
+/** Reads the message and error fields of a JSON log line. */
 function fromJson(line: string): string | null {
   if (!line.startsWith("{")) return null;
   const said = tryJson(line);

@@ -1,4 +1,4 @@
-// What the containers of a pod wrote last.
+// Reads the last log lines of a pod's containers, and recognizes DNS errors in them.
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { containersOf } from "./containers.ts";
 import type { World } from "./world.ts";
@@ -6,6 +6,6 @@ import type { World } from "./world.ts";
 export const linesOf = (world: World, pod: KubeObject): readonly string[] =>
   containersOf(pod).flatMap(({ name }) => world.log(pod, name).split(/\r?\n/));
 
-/** How programs and libraries say that a name has no address. */
+/** Error messages of failed DNS lookups. */
 export const unresolved =
   /no such host|ENOTFOUND|EAI_AGAIN|NXDOMAIN|Name or service not known|Temporary failure in name resolution|server misbehaving|UnknownHostException|could not resolve|getaddrinfo/i;

@@ -1,4 +1,4 @@
-// What happened in a time that a plot should mark: releases.
+// Lists the releases within a plot's time range, for the plot to mark.
 import { mapAt } from "../../core/json/json.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { firstRevisionOf } from "../../kubernetes/history.ts";

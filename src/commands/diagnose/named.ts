@@ -1,4 +1,4 @@
-// Objects of one cluster by name, as facts, findings and evidence point to them.
+// Identifies objects of one cluster by kind, namespace and name, for facts, findings and evidence.
 
 import { kept } from "../../core/async/kept.ts";
 import { textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// The objects that a pod's specification names and that must exist.
+// Lists the ConfigMaps, Secrets and volume claims that a pod's spec refers to.
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Named } from "./named.ts";

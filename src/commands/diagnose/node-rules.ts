@@ -1,11 +1,11 @@
-// Whether a node is one that a pod may go to: its labels, taints and cordon.
+// Checks whether a pod may be scheduled on a node, by the node's labels, taints and cordon.
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { selectorMatches } from "../../kubernetes/selector.ts";
 
 export const isCordoned = (node: KubeObject): boolean => at(node, "spec", "unschedulable") === true;
 
-/** The pod's node selector and required node affinity ask for such a node. */
+/** True if the node matches the pod's node selector and required node affinity. */
 export function asksFor(pod: KubeObject, node: KubeObject): boolean {
   const labels = labelsOf(node);
   if (!selectorMatches({ matchLabels: mapAt(pod, "spec", "nodeSelector") }, labels)) return false;
@@ -44,13 +44,13 @@ export function taintText(taint: Json): string {
   return `${textAt(taint, "key")}${value === "" ? "" : `=${value}`}:${textAt(taint, "effect")}`;
 }
 
-/** Set by Kubernetes where a node is in trouble of its own. */
+/** True for the taints that Kubernetes sets on an unhealthy node. */
 export const isOfTrouble = (taint: Json): boolean =>
   /^node\.kubernetes\.io\/(not-ready|unreachable|(memory|disk|pid)-pressure|network-unavailable|out-of-service)$/.test(
     textAt(taint, "key"),
   );
 
-/** The most of a resource that any node has for pods; null where no node was read. */
+/** Returns the largest allocatable amount of a resource on any node; null if no node was read. */
 export const largest = (nodes: readonly KubeObject[], amountIn: (text: string) => number, resource: string) =>
   nodes.length === 0
     ? null

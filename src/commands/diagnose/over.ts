@@ -1,4 +1,4 @@
-// Work that ended badly and that nobody waits for any more.
+// Recognizes failed Jobs and pods that no longer matter, so that the diagnosis skips them.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { changedAt, isTrue } from "./conditions.ts";
@@ -9,7 +9,7 @@ import type { World } from "./world.ts";
 
 const dayMs = 24 * 60 * 60_000;
 
-/** Long ago, or made up for by a later run of the same CronJob. Whoever asks about it wants to know, however old it is. */
+/** True if a later run of the same CronJob succeeded, or if the failure is over a day old and not of the target. */
 export function isLongOver(world: World, work: KubeObject, endedAt: number): boolean {
   if ((momentAt(world.controller(work), "status", "lastSuccessfulTime") ?? 0) > endedAt) return true;
   const { target } = world;
@@ -20,7 +20,9 @@ export function isLongOver(world: World, work: KubeObject, endedAt: number): boo
 /** Exit code 130: somebody pressed Ctrl+C. */
 const interrupted = 130;
 
-/** A pod that ended and is no trouble: a try of a Job that came to its end, somebody's closed shell, or news of days ago. */
+/**
+ * True for a finished pod that is no problem: an attempt of a completed Job, an interrupted shell, or an old failure.
+ */
 export function isOverAndDone(world: World, pod: KubeObject): boolean {
   const above = world.controller(pod);
   if (textAt(above, "kind") === "Job" && isTrue(above, "Complete")) return true;

@@ -1,4 +1,4 @@
-// The Secret with the registry's password that pods name and that is not there.
+// Detects that a pod's image pull secrets do not exist.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { namedIn } from "./among-pods.ts";
@@ -6,7 +6,7 @@ import type { Evidence } from "./finding.ts";
 import { type Named, nameOf } from "./named.ts";
 import type { World } from "./world.ts";
 
-/** The kubelet's words, which also tell it to those who may not read Secrets. */
+/** The kubelet's event, which also people who may not read Secrets can see. */
 const notRetrieved = /^Unable to retrieve some image pull secrets \(([^)]+)\)/;
 
 export interface MissingSecret {

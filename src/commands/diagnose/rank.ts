@@ -1,11 +1,11 @@
-// Findings in the order in which they should be read: what explains others comes first.
+// Ranks the findings of a diagnosis: root causes first, each with the findings that it explains.
 import { type Cause, layers } from "./cause.ts";
 import { type Finding, weightOf } from "./finding.ts";
 import { keyOf, type Named, nameOf } from "./named.ts";
 import type { World } from "./world.ts";
 
 export interface Ranked extends Finding {
-  /** Of 100: how much speaks for it. */
+  /** The weight of its evidence, out of 100. */
   readonly weight: number;
   /** Findings that would not be there without this one. */
   readonly explains: readonly Finding[];
@@ -60,7 +60,7 @@ interface Spread {
 
 const comesBefore = (one: Spread, other: Spread): boolean =>
   layers.indexOf(one.cause.layer) < layers.indexOf(other.cause.layer) &&
-  // What may fail later neither brings about what fails now, nor comes from it.
+  // A risk neither causes a current failure nor results from one.
   one.cause.isRisk !== true &&
   other.cause.isRisk !== true &&
   (other.cause.comesFrom?.includes(one.cause.layer) ?? true) &&
@@ -87,7 +87,7 @@ function byRank(a: Ranked, b: Ranked): number {
 
 export const idOf = ({ cause, object, says }: Finding): string => `${keyOf(object)} ${cause} ${says}`;
 
-/** What is harmed directly, and everything that depends on it. */
+/** Returns the directly affected objects and everything that depends on them. */
 export function reachOf(world: World, { harmed }: Pick<Finding, "harmed">): ReadonlySet<string> {
   const reached = new Set<string>();
   const open: Named[] = [...harmed];

@@ -1,4 +1,4 @@
-// The release that pods are of, and whether trouble came with it.
+// Decides whether a problem began with a Deployment's latest release, and suggests the rollback.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { shortImage } from "../../kubernetes/images.ts";
@@ -13,17 +13,17 @@ export const revisionOf = (set: KubeObject | undefined): number =>
 
 export interface Release {
   readonly revision: number;
-  /** The one before that can be gone back to; 0 where there is none. */
+  /** The previous revision to roll back to; 0 if there is none. */
   readonly before: number;
   readonly evidence: readonly Evidence[];
 }
 
-/** Trouble that began this long after a release may have come with it. */
+/** A problem that began within this time after a release may be caused by it. */
 const soonMs = 15 * 60_000;
 
 /**
- * The release that a group of pods has in common, if the trouble can have come with it: it began soon after it, and no pod of an
- * earlier release has it. null otherwise.
+ * Returns the release that a group of pods shares, if it may be the cause: the problem began soon after it, and no pod
+ * of an earlier release has it. null otherwise.
  */
 export function releaseBehind(
   world: World,
@@ -83,7 +83,7 @@ function imagesText(before: KubeObject | undefined, now: KubeObject): string {
   return at === -1 || old[at] === undefined ? "" : `: ${old[at]} → ${fresh[at]}`;
 }
 
-/** The way back, where there is one. */
+/** Returns the rollback step, if there is a release to blame. */
 export const rollBack = (release: Release | null, workload: KubeObject): readonly Next[] =>
   release === null
     ? []

@@ -1,4 +1,4 @@
-// The way out of a run that failed: its CronJob starts another one.
+// Suggests running a CronJob again after a failed run.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { isTrue } from "./conditions.ts";
@@ -6,7 +6,7 @@ import type { Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
 import type { World } from "./world.ts";
 
-/** Not while one of its Jobs runs: a load must not run twice at once. */
+/** Suggests nothing while one of its Jobs runs: a load must not run twice at once. */
 export function runAgain(world: World, workload: KubeObject): readonly Next[] {
   if (textAt(workload, "kind") !== "CronJob") return [];
   const jobs = world.all("Job").filter((job) => world.controller(job) === workload);

@@ -1,4 +1,5 @@
-// What the scheduler says of a pod that no node takes: kubernetes pkg/scheduler/framework/types.go, FitError.
+// Parses the scheduler's message about an unschedulable pod.
+// Source: kubernetes pkg/scheduler/framework/types.go, FitError.
 
 export interface Exclusion {
   readonly nodes: number;
@@ -6,7 +7,7 @@ export interface Exclusion {
 }
 
 export interface SchedulerWords {
-  /** 0 where it does not say. */
+  /** The number of nodes; 0 if the message has none. */
   readonly nodes: number;
   readonly exclusions: readonly Exclusion[];
 }
@@ -24,7 +25,10 @@ export function schedulerWords(message: string): SchedulerWords {
   return { nodes, exclusions };
 }
 
-/** In the order in which the scheduler looks. A node is excluded by the first that fails, so a later one was nearer to taking the pod. */
+/**
+ * In the order of the scheduler's filters. The first that fails excludes a node, so a later one was closer to accepting
+ * the pod.
+ */
 const obstacles = {
   cordon: /were unschedulable/,
   taint: /\btaints?\b/,
@@ -44,7 +48,7 @@ export const obstacleOf = ({ reason }: Exclusion): Obstacle =>
 
 const order: readonly Obstacle[] = ["other", ...(Object.keys(obstacles) as readonly Obstacle[])];
 
-/** What kept the pod from the nodes that were nearest to taking it; of equals what excludes most nodes. */
+/** Returns the exclusion of the nodes that came closest to accepting the pod; on a tie, the one with the most nodes. */
 export function nearest(exclusions: readonly Exclusion[]): Exclusion | undefined {
   return exclusions.toSorted(
     (a, b) =>

@@ -1,9 +1,9 @@
-// Whether a finding has to do with what was asked about.
+// Decides whether a finding is relevant to the target of the diagnosis.
 import type { Finding } from "./finding.ts";
 import { keyOf } from "./named.ts";
 import type { World } from "./world.ts";
 
-/** Its object or what it harms is the target or in it, or the target depends on that. */
+/** True if the finding's object or an affected object is the target, is in it, or is something that it depends on. */
 export function isAbout(
   world: World,
   finding: Pick<Finding, "object" | "harmed"> & { readonly reach: ReadonlySet<string> },
@@ -15,7 +15,7 @@ export function isAbout(
     return touched.some((one) => one.namespace === target.name || keyOf(one) === keyOf(target));
   const key = keyOf(target);
   if (finding.reach.has(key) || keyOf(finding.object) === key) return true;
-  // Asked about a node: what harms its pods there.
+  // For a node, findings that affect its pods count.
   if (target.kind === "Node") return finding.harmed.some((harmed) => nodeOf(world, harmed) === target.name);
   return false;
 }

@@ -1,4 +1,4 @@
-// Moments as Kubernetes writes them.
+// Parses Kubernetes timestamps, and picks the earliest of several.
 import { type Json, textAt } from "../../core/json/json.ts";
 
 /** In ms; null where there is none. */

@@ -1,4 +1,4 @@
-// What stands around a failing workload, was looked at, and is well: where nobody needs to search.
+// Lists the healthy neighbours, nodes and quotas around a failing workload, so that people can rule them out.
 import { mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { quantity } from "../../kubernetes/quantity.ts";
@@ -39,7 +39,7 @@ const keyOfTarget = ({ target }: World): string => (target === null ? "" : keyOf
 const pressures = ["MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"];
 const isWellNode = (node: KubeObject): boolean => isTrue(node, "Ready") && !pressures.some((one) => isTrue(node, one));
 
-/** What a quota has least of, and the share of it that is used. */
+/** Returns the quota's most used resource, and the share of it that is used. */
 export function fullest(quota: KubeObject): { readonly name: string; readonly share: number } {
   const hard = mapAt(quota, "status", "hard");
   const shares = Object.keys(hard).map((name) => {

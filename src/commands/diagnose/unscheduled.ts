@@ -1,4 +1,4 @@
-// A pod that no node takes, and what stands in its way.
+// Determines the obstacle that keeps an unschedulable pod off the nodes.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { isWanted } from "./among-pods.ts";
@@ -15,7 +15,7 @@ export interface Unscheduled {
   readonly said: string;
   readonly obstacle: Obstacle;
   readonly exclusion: Exclusion;
-  /** How many nodes there are; 0 where it does not say. */
+  /** The number of nodes; 0 if the message has none. */
   readonly nodes: number;
 }
 
@@ -37,12 +37,13 @@ export function unscheduledOf(world: World, pod: KubeObject): Unscheduled | null
   return { key: `${obstacle} ${resourceIn(exclusion)}`, since, said: `${said}.`, obstacle, exclusion, nodes };
 }
 
-/** `cpu`, `memory`, `nvidia.com/gpu`, `pods`; "" where it is no matter of room. */
+/** `cpu`, `memory`, `nvidia.com/gpu`, `pods`; "" if the exclusion is not about capacity. */
 export const resourceIn = ({ reason }: Exclusion): string =>
   reason.startsWith("Too many pods") ? "pods" : (/^Insufficient (\S+)/.exec(reason)?.[1] ?? "");
 
 /**
- * Nodes that a selector or a taint of their own keeps out for good are innocent where others would do but for a cordon or a taint.
+ * Picks the exclusion to blame. Nodes that a selector or their own taint always excludes are not to blame if other
+ * nodes would fit but for a cordon or a taint.
  */
 function behind(world: World, pod: KubeObject, exclusions: readonly Exclusion[]): Exclusion | undefined {
   const found = nearest(exclusions);

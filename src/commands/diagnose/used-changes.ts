@@ -1,10 +1,10 @@
-// Changes of what failing pods use, shortly before they began to fail.
+// Adds recent changes of the ConfigMaps and Secrets that failing pods use to a finding's evidence.
 import { minutesBefore } from "./changed.ts";
 import type { Facts, UsedChange } from "./facts.ts";
 import type { Evidence, Finding } from "./finding.ts";
 import { keyOf } from "./named.ts";
 
-/** The finding with these changes as evidence; what nothing that fails uses is none. */
+/** Returns the finding with those changes as evidence. Changes that no failing pod uses are ignored. */
 export function withChanges<F extends Omit<Finding, "cause">>({ changes = [] }: Pick<Facts, "changes">, finding: F): F {
   const harmed = new Set(finding.harmed.map(keyOf));
   const own = keyOf(finding.object);

@@ -1,4 +1,4 @@
-// The facts with an index: what belongs to what, and what was said about it.
+// Indexes the facts of a diagnosis: objects by name and kind, with their owners, dependents, events and logs.
 
 import { kept } from "../../core/async/kept.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -14,10 +14,10 @@ import { momentAt } from "./times.ts";
 export interface World extends Pick<Facts, "at" | "target" | "helmReleases" | "signals"> {
   /** Sorted by name, so that the order of the facts never matters. */
   all(kind: string): readonly KubeObject[];
-  /** The custom resources that tell their own state. */
+  /** The custom resources that report their own state. */
   readonly custom: readonly KubeObject[];
   get(named: Named): KubeObject | undefined;
-  /** It was looked up and is not there; false where nobody looked. */
+  /** True if it was looked up and does not exist; false if it was not looked up. */
   isAbsent(named: Named): boolean;
   /** Kubernetes events about it, newest first. */
   events(about: Named): readonly KubeObject[];
@@ -135,11 +135,14 @@ export function selects(service: KubeObject, labels: JsonObject): boolean {
   return selectorMatches({ matchLabels: selector }, labels);
 }
 
-/** Of an object's namespace and labels. With `soughtLabel` it spares trying each of hundreds of services with each pod. */
+/**
+ * Index keys for an object's namespace and labels. With `soughtLabel` they avoid testing hundreds of services against
+ * each pod.
+ */
 export const labelKeys = (object: KubeObject, labels: JsonObject): readonly string[] =>
   Object.entries(labels).map(([name, value]) => `${textAt(object, "metadata", "namespace")} ${name}=${value}`);
 
-/** One that whatever a service leads to has; "" without a selector. */
+/** Returns one label key that every pod of the service has; "" without a selector. */
 export const soughtLabel = (service: KubeObject): string =>
   labelKeys(service, mapAt(service, "spec", "selector"))[0] ?? "";
 

@@ -1,4 +1,4 @@
-// `drills`: those that run, and the results of the last ones.
+// `drills`: lists the running drills and the results of recent ones.
 
 import { bold, message, type Piece, time } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// Verbs on drills.
+// Lists the verbs for incident drills.
 
 import { listDrills } from "./drills.ts";
 import { startDrill } from "./start.ts";

@@ -1,4 +1,4 @@
-// `drill start`: a real fault for a limited time, and an incident to practise on.
+// `drill start`: causes a real fault for a limited time, and opens an incident to practise on.
 
 import { spoken } from "../../changes/drafts/change.ts";
 import { numberAt } from "../../core/json/json.ts";

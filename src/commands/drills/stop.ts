@@ -1,4 +1,4 @@
-// `drill stop`: ends a drill. The undo was approved with its start, so it needs no votes.
+// `drill stop`: ends a drill. Its undo was approved with its start, so it needs no votes.
 import { defineOwn } from "../../core/verbs/action.ts";
 import { confirmed, incidentParam } from "../incidents/params.ts";
 

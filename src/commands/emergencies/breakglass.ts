@@ -1,4 +1,4 @@
-// `breakglass`: a waiting request runs without its missing approvals, once its id and target were typed into a form.
+// `breakglass`: runs a waiting request without its missing approvals, after its id and target are typed in a form.
 
 import { untoldWords } from "../../changes/render/untold.ts";
 import { code, message } from "../../core/messages/message.ts";
@@ -8,7 +8,7 @@ import { readRequestId } from "../../core/verbs/find-request.ts";
 import { field, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
-/** What a form may carry back with it: Slack's private_metadata holds 3,000 characters. */
+/** The longest reason that the form carries with it. Slack's private_metadata holds 3,000 characters. */
 const carried = 500;
 
 export const breakglass = defineOwn({

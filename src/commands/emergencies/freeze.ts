@@ -1,4 +1,5 @@
-// `freeze`: changes of a place are refused from now on until a given time, by anybody and in every surface.
+// `freeze`: blocks changes to an environment, cluster or namespace until a given time.
+// The freeze applies to everybody, on every surface.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
@@ -16,7 +17,7 @@ import { readList, settleFreeze, wrongWindow } from "./restrictions/freeze-words
 interface Facts {
   readonly scope: FreezeScope;
   readonly set: readonly SetFreeze[];
-  /** Of a calendar; null: from now on. */
+  /** The calendar window to freeze; null if the freeze starts at once. */
   readonly days: CalendarWindow | null;
 }
 
@@ -93,14 +94,14 @@ export const freeze = defineChange({
   },
 });
 
-/** By the calendar's own clock: titles are read in every zone. */
+/** Uses and names the calendar's time zone, because titles are read in every zone. */
 function daysText({ from, until, zone }: CalendarWindow, calendar = ""): string {
   return ` on ${calendar}, from ${momentText(from, zone)} until ${momentText(until, zone)} ${zone}`;
 }
 
 const json = (scope: FreezeScope): Json => ({ ...scope });
 
-/** The same for the same words at the same moment, whoever plans it. */
+/** Derives the freeze's name from its scope and time, so that every replan gives the same name. */
 function drawn(scope: FreezeScope, at: number): string {
   const letters = "0123456789abcdefghjkmnpqrstvwxyz";
   const hex = digestOf({ scope: json(scope), at }).slice("sha256:".length);

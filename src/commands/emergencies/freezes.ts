@@ -1,4 +1,4 @@
-// `freezes`: what is frozen now and next, by the configuration and by people, and until when.
+// `freezes`: lists current and planned freezes, from the policy and from people, with their end times.
 
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, code, message, type Part, person, type Text, time } from "../../core/messages/message.ts";
@@ -20,7 +20,7 @@ export const freezes = defineRead({
     }),
   },
   needs: ["freezes", "clock"],
-  // The list itself is about no place: whoever may read it may read all of it.
+  // The full list has no scope: a person who may read it may read all of it.
   looksAt: async (_ports, { target }) => (target.kind === "everything" ? [] : [target]),
   observe: ({ freezes: port, clock }, { target }, { person }) =>
     target.kind === "everything" ? port.overview(clock.now()) : port.overviewOf(clock.now(), { target, person }),
@@ -54,7 +54,7 @@ function nameOf(target: Exclude<Target, { kind: "everything" }>): string {
   return target.kind === "cluster" ? target.cluster : `${target.namespace} on ${target.cluster}`;
 }
 
-/** In the reader's own time, and then as everybody can tell it to others: by a zone that is named. */
+/** Shows the times in the reader's zone, then in a named zone that can be quoted to others. */
 function lines(freeze: FreezeTimes): readonly Part[] {
   const { zone, windows, begins, ends } = freeze;
   const clock = (ms: number): string => momentText(ms, zone);

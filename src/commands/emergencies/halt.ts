@@ -1,4 +1,5 @@
-// `halt`: nothing is executed any more until `unhalt`; reads and votes go on. `halt agents` stops agents alone, their reads too.
+// `halt`: stops all execution until `unhalt`, while reads and votes go on.
+// `halt agents` stops only agents, including their reads.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { haltWords } from "../../core/records/halt.ts";

@@ -1,4 +1,4 @@
-// Verbs for when all must stop, or one thing must not wait.
+// Lists the verbs for emergencies: halts, freezes and break-glass.
 import { breakglass } from "./breakglass.ts";
 import { freeze } from "./freeze.ts";
 import { freezes } from "./freezes.ts";

@@ -1,4 +1,4 @@
-// `unfreeze`: a freeze that somebody set ends before its time.
+// `unfreeze`: ends a freeze that a person set, before its end time.
 
 import { draft } from "../../changes/drafts/change.ts";
 import type { Json } from "../../core/json/json.ts";

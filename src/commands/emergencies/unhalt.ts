@@ -1,4 +1,4 @@
-// `unhalt`: execution goes on after a `halt`; `unhalt agents` after `halt agents`. Neither ends the other halt.
+// `unhalt`: ends a `halt`; `unhalt agents` ends a `halt agents`. Neither ends the other halt.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { type Halt, type HaltSetting, haltWords } from "../../core/records/halt.ts";

@@ -1,4 +1,4 @@
-// `apps`: which Argo CD and Flux apps are in sync, and why the others are not.
+// `apps`: shows which Argo CD and Flux apps are in sync, and why the others are not.
 
 import { type AppRow, appResources, mostApps } from "../../core/kube/app.ts";
 import type { Kind } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// Verbs on Argo CD and Flux apps, and on what they own.
+// Lists the verbs for Argo CD and Flux apps and the objects that they own.
 
 import { apps } from "./apps.ts";
 import { owner } from "./owner.ts";

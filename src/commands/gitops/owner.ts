@@ -1,4 +1,4 @@
-// `owner`: who manages an object, and where to change it.
+// `owner`: shows which app, Helm release or controller manages an object, and where to change it.
 
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type Locator } from "../../core/kube/kube.ts";

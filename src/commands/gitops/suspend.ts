@@ -1,4 +1,4 @@
-// `suspend`: an app stops syncing by itself, until a time at which the bot switches that on again.
+// `suspend`: turns off a GitOps app's automatic sync for a time, after which the bot turns it on again.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -27,7 +27,7 @@ export const suspend = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  // The end reads the app, also when the requester has lost their own rights.
+  // Ending the suspension reads the app, even if the requester has lost their own rights.
   access: onApps("get", "patch"),
   summary: "Stop an app's automatic sync for a time",
   examples: ["suspend website for 1h", "suspend argocd/application/website for 30m because of a hotfix"],

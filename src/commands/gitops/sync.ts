@@ -1,4 +1,4 @@
-// `sync`: asks Argo CD or Flux to deploy now, and follows that very sync to its end.
+// `sync`: asks Argo CD or Flux to deploy now, and watches that sync until it ends.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { appKinds } from "../../core/kube/app.ts";
@@ -50,7 +50,7 @@ export const sync = defineChange({
     const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
-    // The time of this look, since the plan is made again right before the write.
+    // Use the current time, because the plan is made again right before the write.
     const when = { now: clock.now(), how: "readToWrite" } as const;
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
     return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };

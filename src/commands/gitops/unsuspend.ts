@@ -1,4 +1,5 @@
-// `unsuspend`: an app syncs by itself again. That deploys its source, so it is a change like any other.
+// `unsuspend`: turns a GitOps app's automatic sync on again.
+// That deploys its source, so it is a change like any other.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// `helm diff`: what differs between two revisions, in values, objects and hooks.
+// `helm diff`: compares the values, objects and hooks of two revisions of a release.
 
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";

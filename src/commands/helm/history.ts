@@ -1,4 +1,4 @@
-// `helm history`: every stored revision of a release.
+// `helm history`: lists every stored revision of a release.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { riskParts } from "../../changes/render/request.ts";

@@ -1,4 +1,4 @@
-// Verbs on Helm releases.
+// Lists the verbs for Helm releases.
 
 import { helmDiff } from "./diff.ts";
 import { helmHistory } from "./history.ts";

@@ -1,4 +1,4 @@
-// `helm list`: the newest revision of each release.
+// `helm list`: lists Helm releases, each with its newest revision.
 
 import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `helm rollback`: a release back to the manifests and values of an earlier revision.
+// `helm rollback`: returns a release to the manifests and values of an earlier revision.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { releaseIn } from "../../core/records/helm.ts";

@@ -1,4 +1,4 @@
-// `helm status`: the newest revision of a release, and whether its workloads are ready.
+// `helm status`: shows the newest revision of a release, and whether its workloads are ready.
 
 import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// `helm upgrade`: the stored chart of a release, with some values changed.
+// `helm upgrade`: changes values of a release and keeps its stored chart.
 
 import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

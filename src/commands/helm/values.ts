@@ -1,4 +1,4 @@
-// `helm values`: the values of a revision, without their secrets.
+// `helm values`: shows the values of a release's revision, with secrets masked.
 
 import { ownTurn } from "../../core/async/turns.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `incident checklist` and `incident tick`.
+// `incident checklist` and `incident tick`: choose an incident's checklist and tick its items.
 
 import { defineOwn } from "../../core/verbs/action.ts";
 import { rest, wholeNumber, wordOf } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// `incident`: declares one. Only its title is asked for.
+// `incident`: declares an incident. It asks only for a title.
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// `followup`: adds one, marks it as done, hands it over, postpones it, or asks for its ticket.
+// `followup`: adds, completes, reassigns or postpones an incident follow-up, or creates its ticket.
 
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

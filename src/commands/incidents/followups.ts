@@ -1,4 +1,4 @@
-// `followups`: yours, all open ones, or those of an incident.
+// `followups`: lists your follow-ups, all open ones, or those of one incident.
 
 import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
 import { plainText } from "../../core/messages/plain-text.ts";

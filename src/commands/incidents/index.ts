@@ -1,4 +1,4 @@
-// Verbs on incidents.
+// Lists the verbs for incidents.
 
 import { chooseChecklist, tickItem } from "./checklist.ts";
 import { declare } from "./declare.ts";

@@ -1,4 +1,4 @@
-// `incidents`: the open ones, then how fast they were acknowledged and resolved.
+// `incidents`: lists open incidents, then the times to acknowledge and to resolve.
 
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
@@ -53,10 +53,10 @@ export const listIncidents = defineRead({
   },
 });
 
-/** The place of a private one must not tell its severity. */
+/** A private incident's position in the list must not reveal its severity. */
 const rankOf = ({ isPrivate, severity }: Incident): string => (isPrivate ? "private" : severity);
 
-/** A private one fits no filter, which would tell its service. */
+/** A private incident matches no filter, because a match would reveal its service. */
 function isAbout({ service, isPrivate }: Incident, typed: string): boolean {
   if (service === null || isPrivate) return false;
   const { cluster, namespace, name } = service;

@@ -1,4 +1,4 @@
-// `note` and `incident mark`: people's words for the timeline.
+// `note` and `incident mark`: add a note or a Slack message to an incident's timeline.
 
 import type { Incident } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// Parameters that several verbs about incidents have.
+// Shared parameters and confirmation messages of the incident verbs.
 
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -32,12 +32,12 @@ function readWords(most: number): (text: string | undefined) => string | Refusal
       : refuse("too-long", `The text has ${text.length} characters, and the limit is ${most}.`, "Shorten it.");
 }
 
-/** People's own words; "" where there are none. */
+/** A parameter for free text. Its value is "" if none is given. */
 export function prose(summary: string, most = noteMost): Param<string> {
   return { place: "rest", optional: true, isProse: true, usage: "TEXT", summary, read: readWords(most) };
 }
 
-/** The same from the verb's form. */
+/** Like `prose`, for a field of the verb's form. */
 export function proseField(summary: string, most = noteMost): Param<string> {
   return { place: "field", optional: true, usage: "", summary, read: readWords(most) };
 }
@@ -46,12 +46,12 @@ export function textField(name: string, label: string, initial: string): FormFie
   return { name, label, hint: "", kind: "text", optional: false, choices: [], initial };
 }
 
-/** The answer to whoever changed an incident. */
+/** Confirms a change of an incident to the person who made it. */
 export function confirmed(changed: Incident | Refusal, says: (incident: Incident) => string): Message | Refusal {
   return isRefusal(changed) ? changed : notice("ok", [says(changed)]);
 }
 
-/** The same where the step tells the incident's channel. */
+/** Like `confirmed`, for a change that is also announced in the incident's channel. */
 export function announced(changed: Incident | Refusal, says: (incident: Incident) => string): Message | Refusal {
   return isRefusal(changed) ? changed : { ...notice("ok", [says(changed)]), repeats: changed.room.channelId };
 }

@@ -1,4 +1,4 @@
-// `incident private`: hides an incident that began in public.
+// `incident private`: moves a public incident to a private channel.
 
 import { refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// `incident report`, with `versions`, `save` and `draft`.
+// `incident report` and its subcommands: show, list, save and redraft the versions of an incident's report.
 
 import { bold, code, message, time } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

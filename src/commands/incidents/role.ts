@@ -1,4 +1,4 @@
-// `incident role` and `incident join`: who works on it.
+// `incident role` and `incident join`: assign a role in an incident, and invite a person to its channel.
 
 import { notice } from "../../core/messages/notice.ts";
 import { refOf } from "../../core/person.ts";

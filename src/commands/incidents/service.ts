@@ -1,4 +1,4 @@
-// `incident service`: what commands in its channel are about.
+// `incident service`: sets the service of an incident, which commands in its channel refer to.
 
 import { serviceText } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";

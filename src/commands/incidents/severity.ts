@@ -1,4 +1,5 @@
-// `incident severity`. It can relax approvals, so a button only opens the form.
+// `incident severity`: sets an incident's severity.
+// That can relax approvals, so a button only opens the form.
 
 import { severities } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `incident show`: the summary, anywhere.
+// `incident show`: shows an incident's summary in any channel.
 
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";

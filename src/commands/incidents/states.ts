@@ -1,4 +1,4 @@
-// `incident mitigate`, `resolve`, `reopen` and `merge`.
+// `incident mitigate`, `resolve`, `reopen` and `merge`: change the state of an incident.
 
 import { readIncidentId } from "../../core/records/incident.ts";
 import { defineOwn } from "../../core/verbs/action.ts";

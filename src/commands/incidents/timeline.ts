@@ -1,4 +1,4 @@
-// `incident timeline`: the newest entries for a phone, and all of them as a file.
+// `incident timeline`: shows an incident's newest entries, and attaches the full timeline as a file.
 
 import type { Part } from "../../core/messages/message.ts";
 import { bold, code, message } from "../../core/messages/message.ts";

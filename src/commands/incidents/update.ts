@@ -1,4 +1,4 @@
-// `incident update`: the bot drafts, and a person sends.
+// `incident update`: drafts an update for stakeholders, which a person edits and sends.
 
 import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `delegate`: somebody stands in for me in my groups for a while, for countersigning and nothing else.
+// `delegate`: lets another person approve on behalf of your groups for a while, and do nothing else.
 
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { bold, code, message, person, time } from "../../core/messages/message.ts";

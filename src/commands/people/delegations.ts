@@ -1,4 +1,4 @@
-// `delegations`: who stands in for whom now, one's own first.
+// `delegations`: lists who can currently approve for whom, your own delegations first.
 
 import { delegationPart } from "../../changes/render/delegation.ts";
 import { code, message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// Verbs on who people are, and who acts for whom.
+// Lists the verbs for identity, sign-in, on-call and delegation.
 import { delegate } from "./delegate.ts";
 import { delegations } from "./delegations.ts";
 import { login } from "./login.ts";

@@ -1,4 +1,4 @@
-// `login`: a link to sign in with, so that it is known which human this Slack account is.
+// `login`: gives a sign-in link that ties a Slack account to a person at the identity provider.
 
 import { code, message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `logout`: ends the link of one's own Slack account.
+// `logout`: removes the link between your Slack account and your sign-in.
 
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

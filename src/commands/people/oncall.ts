@@ -1,4 +1,4 @@
-// `oncall`: who is on shift now, until when, and who is next.
+// `oncall`: shows who is on call, until when, and who is next.
 
 import { bold, message, type Part, person, type Text, time } from "../../core/messages/message.ts";
 import type { OnShift, Shift } from "../../core/ports/on-call.ts";

@@ -1,4 +1,4 @@
-// `undelegate`: a delegation ends before its time.
+// `undelegate`: ends a delegation early.
 
 import { type DelegationId, parseDelegationId } from "../../core/ids.ts";
 import { code, message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// `unlink`: an admin ends somebody's link, such as that of an account which is gone or was taken over.
+// `unlink`: lets an admin sign somebody out, for example when an account is gone or was taken over.
 
 import { code, message, person } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";

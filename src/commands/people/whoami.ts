@@ -1,4 +1,4 @@
-// `whoami`: who the bot takes you for, how sure it is, and where each of your groups comes from.
+// `whoami`: shows who the bot thinks you are, how sure it is, and where each of your groups comes from.
 
 import { code, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// Verbs on the quality of datasets.
+// Lists the verbs for data quality.
 import { quality } from "./quality.ts";
 import { quarantine } from "./quarantine.ts";
 import { unquarantine } from "./unquarantine.ts";

@@ -1,4 +1,4 @@
-// `quality`: the last result, the score and the trend of each dataset, and what is in quarantine.
+// `quality`: shows the last result, score and trend of each dataset, and which datasets are in quarantine.
 
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";

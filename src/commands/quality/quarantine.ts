@@ -1,4 +1,4 @@
-// `quarantine`: a dataset's gate closes, and the CronJobs that read it are suspended.
+// `quarantine`: closes a dataset's quality gate and suspends the CronJobs that read it.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { listAt } from "../../core/json/json.ts";
@@ -46,7 +46,7 @@ export const quarantine = defineChange({
   decide: (consumed, _args, asking) => decide(consumed, asking),
 });
 
-/** Somebody else has suspended it, so no release may start it. */
+/** Somebody else suspended it, so ending the quarantine must not resume it. */
 const isOff = (consumer: Live): boolean => isSuspended(consumer) && holdersOf(consumer).length === 0;
 const namesOf = (some: readonly Live[]): string => some.map(({ ref }) => shortName(ref)).join(", ");
 
@@ -83,7 +83,7 @@ function decide(consumed: Consumed, { requestId, requestedAt }: Asking): Draft |
   });
 }
 
-/** Approvers must not take more for held than is. */
+/** Lists what the quarantine does not stop, so that approvers do not assume more is held than is. */
 function notHeld({ dataset, consumers, notes }: Consumed): readonly string[] {
   const running = consumers.filter(({ object }) => listAt(object, "status", "active").length > 0);
   return [

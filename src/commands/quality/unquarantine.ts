@@ -1,4 +1,4 @@
-// `unquarantine`: a dataset is released, and what its quarantine alone holds runs again.
+// `unquarantine`: releases a dataset, and resumes the CronJobs that no other quarantine holds.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// `validate`: one validation now, made as its schedule would make it. It is done only if its result has passed.
+// `validate`: runs a dataset's validation now, as its schedule would. It succeeds only if the result passes.
 
 import { spoken } from "../../changes/drafts/change.ts";
 import { jobDraft } from "../../changes/drafts/job-from.ts";

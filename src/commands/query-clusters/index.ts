@@ -1,4 +1,4 @@
-// Verbs on the size of Trino and Presto clusters.
+// Lists the verbs that show and change the size of Trino and Presto clusters.
 import { queryClusters } from "./query-clusters.ts";
 import { resize } from "./resize.ts";
 

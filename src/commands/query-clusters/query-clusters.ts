@@ -1,4 +1,4 @@
-// `query clusters`: size, load and queue of each Trino or Presto cluster, and whether it is too small.
+// `query clusters`: shows the size, load and queue of each Trino or Presto cluster, and whether it is too small.
 
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";

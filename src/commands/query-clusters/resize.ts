@@ -1,4 +1,4 @@
-// `resize`: the change of `scale`, with what it will cost and what it does to the queries that run there.
+// `resize`: scales a workload like `scale`, and shows the cost and the effect on running queries.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { spoken } from "../../changes/drafts/change.ts";
@@ -70,7 +70,10 @@ function loadLine(load: Seen | null): readonly string[] {
   ];
 }
 
-/** Of the kind that this shrinking has anyway: queries come and go while the request waits, and must not void its approvals. */
+/**
+ * Uses a risk kind that this scale-down has anyway. Queries come and go while the request waits, and must not void its
+ * approvals.
+ */
 function endsQueries(load: Seen | null, to: number, object: string): RiskFact {
   const fact =
     to === 0 ? ({ kind: "scale-to-zero", level: "high" } as const) : ({ kind: "scale-down", level: "medium" } as const);

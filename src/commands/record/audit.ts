@@ -1,4 +1,4 @@
-// `audit`: what people asked, approved and did, a sentence each; `audit verify` checks the whole record.
+// `audit`: searches the audit log and shows one sentence per entry. `audit verify` checks the whole log.
 
 import { parseRequestId } from "../../core/ids.ts";
 import { code, type Message, message, type Piece, time } from "../../core/messages/message.ts";
@@ -64,7 +64,7 @@ export const audit = defineRead({
   },
 });
 
-/** More than this nobody reads on a phone: the rest is in a file. */
+/** Nobody reads more rows than this on a phone. The rest goes into a file. */
 const mostRows = 20;
 
 function found({ rows, isMore, lookedBackTo, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
@@ -92,7 +92,7 @@ function rowPiece({ at, request, text }: AuditRow): Piece {
   return { kind: "text", text: [time(at), " · ", ...text, ...(request === null ? [] : [" ", code(request)])] };
 }
 
-/** Several sentences to a part: a request's story is read as one. */
+/** Renders one request's history, several entries to a part, so that it reads as a whole. */
 function story(rows: readonly AuditRow[]): Message {
   const parts: Piece[] = [];
   for (let from = 0; from < Math.min(rows.length, mostRows * 2); from += 8) {

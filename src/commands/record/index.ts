@@ -1,4 +1,4 @@
-// Verbs on what the audit log holds.
+// Lists the verbs for the audit log.
 import { audit } from "./audit.ts";
 
 export const record = {

@@ -1,4 +1,4 @@
-// `approvals`: what waits for countersigning, and what waits for this person first.
+// `approvals`: lists open requests, starting with those that this person can approve.
 
 import { askerText, saidText, stateOf } from "../../changes/render/request.ts";
 import { code, message, type Part, type Piece, type Text, time } from "../../core/messages/message.ts";
@@ -7,7 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
 
-/** Of how many open requests it is looked up whose turn it is. */
+/** How many open requests are checked for who can approve them. */
 const most = 100;
 const toSee = "To see your own requests: `/ops approvals --mine`";
 

@@ -1,4 +1,4 @@
-// `cancel`: a request is taken back before it starts, or its result is no longer watched.
+// `cancel`: withdraws a request before it starts, or stops watching its result.
 
 import { code, message, person } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

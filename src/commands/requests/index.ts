@@ -1,4 +1,4 @@
-// Verbs on requests, and on the policy that decides them.
+// Lists the verbs for requests and for the policy that decides them.
 import { approvals } from "./approvals.ts";
 import { cancel } from "./cancel.ts";
 import { policy } from "./policy.ts";

@@ -1,4 +1,4 @@
-// `policy apply`: the file's policy comes into force, countersigned under the one before it.
+// `policy apply`: activates the policy in the configuration file, after approval under the current policy.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { shortDigest } from "../../core/json/digest.ts";

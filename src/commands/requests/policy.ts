@@ -1,4 +1,4 @@
-// `policy`: which policy is in force, since when, and whether the file holds another one.
+// `policy`: shows which policy is active, since when, and whether the configuration file holds another one.
 
 import { shortDigest } from "../../core/json/digest.ts";
 import { code, message, type Part, type Text, time } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// `request`: one request in full: plan, votes, what is missing, its end.
+// `request`: shows one request in full: its plan, votes, missing approvals and outcome.
 
 import {
   deadlineText,
@@ -26,7 +26,7 @@ import { reviewParts } from "../access/reviews.ts";
 interface Facts {
   readonly found: Request;
   readonly standing: Standing | null;
-  /** Of its uses of break-glass. */
+  /** The reviews of its uses of break-glass. */
   readonly reviews: readonly Review[];
   readonly now: number;
 }

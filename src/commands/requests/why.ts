@@ -1,4 +1,4 @@
-// `why`: why a request needs what it needs, or ended as it did.
+// `why`: explains why a request needs its approvals, or why it ended as it did.
 
 import { eligibleParts, riskParts, voteParts } from "../../changes/render/request.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
@@ -50,7 +50,10 @@ export const why = defineRead({
   },
 });
 
-/** While votes are missing, what it waits for is said once, below; a sentence that begins with the state says it itself. */
+/**
+ * While votes are missing, shows only the state, because they are listed below. It does not repeat a state that `says`
+ * begins with.
+ */
 function stateWords({ state, says }: Request, { missing }: Standing): string {
   if (says === "" || missing !== "") return `${state}.`;
   const words = says.startsWith(state) ? says : `${state}. ${says}`;

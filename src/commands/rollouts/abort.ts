@@ -1,4 +1,4 @@
-// `abort`: all traffic of a Rollout goes back to its stable revision.
+// `abort`: sends all traffic of an Argo Rollout back to its stable revision.
 
 import {
   goalOf,

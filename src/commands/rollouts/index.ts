@@ -1,4 +1,4 @@
-// Verbs on Argo Rollouts.
+// Lists the verbs for Argo Rollouts.
 import { abort } from "./abort.ts";
 import { promote } from "./promote.ts";
 import { retry } from "./retry.ts";

@@ -1,4 +1,4 @@
-// `promote`: a Rollout goes past its current step, or past all of them.
+// `promote`: moves an Argo Rollout past its current step, or past all steps.
 
 import {
   goalOf,

@@ -1,4 +1,4 @@
-// `retry`: an aborted Rollout starts again at its first step.
+// `retry`: restarts an aborted Argo Rollout at its first step.
 
 import {
   goalOf,

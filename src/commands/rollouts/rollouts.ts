@@ -1,4 +1,4 @@
-// `rollouts`: the step, weight and analyses of each Rollout.
+// `rollouts`: shows the step, weight and analyses of each Argo Rollout.
 
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";

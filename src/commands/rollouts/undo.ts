@@ -1,4 +1,5 @@
-// `undo`: a Rollout gets the pod template of an earlier revision, as in pkg/kubectl-argo-rollouts/cmd/undo/undo.go.
+// `undo`: gives an Argo Rollout the pod template of an earlier revision.
+// Source: pkg/kubectl-argo-rollouts/cmd/undo/undo.go.
 
 import {
   goalOf,

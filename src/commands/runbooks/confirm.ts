@@ -1,4 +1,4 @@
-// `confirm`: answers a run's question, or takes over a cleanup that is refused for its requester.
+// `confirm`: answers a runbook run's question, or takes over a cleanup that is refused for its requester.
 
 import { message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// Verbs on the team's own procedures: runbooks, their runs, and schedules.
+// Lists the verbs for runbooks, their runs, and schedules.
 import { confirmStep } from "./confirm.ts";
 import { reschedule } from "./reschedule.ts";
 import { runRunbook } from "./run-runbook.ts";

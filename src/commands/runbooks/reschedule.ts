@@ -1,4 +1,5 @@
-// `reschedule`: a schedule at other times, for longer, or with today's runbook. The old one acts until the new one is approved.
+// `reschedule`: replaces a schedule with one at other times, with a later end or with the current runbook.
+// The old schedule runs until the new one is approved.
 
 import type { Refusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -32,7 +33,7 @@ export const reschedule = defineChange({
   decide: (rehearsed, _args, asking) => scheduleDraft(rehearsed, asking),
 });
 
-/** The way back stays unless another one is named: without it, “scale to zero” would be for good. */
+/** Keeps the old `until` part unless a new one is given. Without it, “scale to zero” would be permanent. */
 function timesOf(typed: string | undefined, before: string): string {
   if (typed === undefined) return before;
   return /\buntil\b/i.test(typed) ? typed : typed + (/ until .*/.exec(before)?.[0] ?? "");

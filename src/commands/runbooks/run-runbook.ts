@@ -1,4 +1,4 @@
-// `run NAME key=value`: a runbook, approved once for all its steps.
+// `run NAME key=value`: starts a runbook, with one approval for all its steps.
 
 import { draft } from "../../changes/drafts/change.ts";
 import type { FormField } from "../../core/ports/surface.ts";
@@ -12,7 +12,7 @@ import { chosenRunbook, pairsIn, runbookNamed, whyNoPlace } from "../../features
 import type { Rehearsed } from "../../features/runbooks/model/port.ts";
 import { parameterWords } from "./runbooks.ts";
 
-/** The run has its own deadlines, and goes on when its request no longer follows it. */
+/** How long the request watches the run. The run has its own deadlines, and goes on after that. */
 const followedForMs = 7 * 86_400_000;
 
 export const runRunbook = defineChange({

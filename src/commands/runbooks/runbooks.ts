@@ -1,4 +1,4 @@
-// `runbooks`: the team's procedures, or one with its parameters.
+// `runbooks`: lists the runbooks, or shows one with its parameters.
 
 import type { Piece } from "../../core/messages/message.ts";
 import { code, message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// `runs`: the newest runs, those of one schedule, or one with all its steps and their output.
+// `runs`: lists the newest runbook runs or those of one schedule, or shows one run with its steps and output.
 
 import { parseRequestId } from "../../core/ids.ts";
 import { message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// `schedule`: a command or a runbook at set times, approved once until an end date.
+// `schedule`: repeats a command or a runbook at set times, with one approval that lasts until an end date.
 
 import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// `schedules`: what the bot repeats, the next one first, each with its next five times.
+// `schedules`: lists the active schedules, the soonest first, each with its next five times.
 
 import { repeatText } from "../../changes/procedure.ts";
 import { severalAtOnce } from "../../core/async/several-at-once.ts";

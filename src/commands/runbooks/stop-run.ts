@@ -1,4 +1,4 @@
-// `stop run`: no further step begins, and what was done is undone where the runbook says how.
+// `stop run`: stops a run before its next step, and undoes the finished steps for which the runbook has an undo.
 
 import { message } from "../../core/messages/message.ts";
 import { needsTakeover } from "../../core/records/run.ts";

@@ -1,4 +1,4 @@
-// `unschedule`: an approval is taken back, at once and also during a halt.
+// `unschedule`: ends a schedule at once, even during a halt, and so withdraws its approval.
 
 import { message } from "../../core/messages/message.ts";
 import { isActive } from "../../core/records/run.ts";

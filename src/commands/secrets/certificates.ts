@@ -1,4 +1,4 @@
-// `certificates`: what expires when, the most urgent first.
+// `certificates`: shows when certificates expire, the most urgent first.
 
 import { fullName } from "../../core/kube/kube.ts";
 import { message, type Piece } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// Verbs on certificates and Secrets.
+// Lists the verbs for certificates and Secrets.
 import { certificates } from "./certificates.ts";
 import { refresh } from "./refresh.ts";
 import { renew } from "./renew.ts";

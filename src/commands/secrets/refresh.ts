@@ -1,4 +1,4 @@
-// `refresh`: makes External Secrets read the store now, by the annotation that its manual names.
+// `refresh`: makes External Secrets read the store now, by setting its documented `force-sync` annotation.
 
 import { boundTo, draft, mergePatch, patchOf, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";

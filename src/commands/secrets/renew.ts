@@ -1,4 +1,4 @@
-// `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and follows it until it is ready.
+// `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and watches until it is ready.
 
 import { boundTo, draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// `rotate`: one approval for refreshing a Secret, restarting what uses it, and verifying that nothing keeps the old value.
+// `rotate`: refreshes a Secret, restarts its users and verifies that none keeps the old value, with one approval.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";

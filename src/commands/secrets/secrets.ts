@@ -1,4 +1,4 @@
-// `secrets`: names, ages and the state of External Secrets, and of one Secret who uses it. Never a value.
+// `secrets`: shows the names, ages and sync state of Secrets, or who uses one Secret. It never shows a value.
 
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
@@ -12,7 +12,7 @@ import { isFailing, readStored, type Stored, syncWords } from "./values/stored.t
 import { gapParts, headline, type Survey, survey } from "./values/survey.ts";
 
 interface Facts extends Survey<Stored> {
-  /** Where one Secret was named. */
+  /** Set if the command named one Secret. */
   readonly users?: Survey<User>;
 }
 

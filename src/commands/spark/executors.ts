@@ -1,4 +1,4 @@
-// `spark executors`: the executors of a run, and how those ended whose pods are gone.
+// `spark executors`: lists the executors of a run, including how those ended whose pods are gone.
 
 import { spoken } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Verbs on Spark applications of the Spark Operator.
+// Lists the verbs for applications of the Spark Operator.
 import { sparkExecutors } from "./executors.ts";
 import { sparkKill } from "./kill.ts";
 import { sparkList } from "./list.ts";

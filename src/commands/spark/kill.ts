@@ -1,4 +1,4 @@
-// `spark kill`: an application that has not ended is deleted with its pods. Of a schedule, the runs that have not ended are.
+// `spark kill`: deletes an unfinished Spark application with its pods, or the unfinished runs of a schedule.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -20,7 +20,7 @@ export const sparkKill = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: true,
   schema: 1,
-  // The patch is what recovery bumps the version with.
+  // Recovery needs `patch` to bump the object's version.
   access: [onApplications("delete", "patch")],
   summary: "Stop a Spark application and delete it",
   examples: ["spark kill clickstream", "spark kill data/daily-revenue because it reads the wrong day"],

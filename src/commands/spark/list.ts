@@ -1,4 +1,4 @@
-// `spark list`: applications and schedules, those that fail first.
+// `spark list`: lists Spark applications and schedules, failing ones first.
 
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../core/kube/kube.ts";

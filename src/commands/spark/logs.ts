@@ -1,4 +1,4 @@
-// `spark logs`: `logs` of an application's driver, or of one of its executors.
+// `spark logs`: shows the log of a Spark application's driver or of one executor.
 
 import { exactName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// `spark rerun`: an application runs again, perhaps with other sizes; a schedule gets a run now.
+// `spark rerun`: runs a Spark application again, optionally resized, or starts a run of a schedule now.
 
 import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";

@@ -1,4 +1,4 @@
-// `spark resume`: a suspended application starts a new run; a schedule starts runs again.
+// `spark resume`: starts a new run of a suspended Spark application, or lets a schedule start runs again.
 
 import { boundTo, draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";

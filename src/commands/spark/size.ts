@@ -1,4 +1,4 @@
-// `spark size`: what a run requests, how that comes about, and what to change.
+// `spark size`: explains the resources that a Spark run requests, and advises what to change.
 
 import { spoken } from "../../changes/drafts/change.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// `spark status`: the state of one application or schedule, and what its run costs.
+// `spark status`: shows the state of one Spark application or schedule, and the cost of its runs.
 
 import { spoken } from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";
@@ -59,10 +59,10 @@ export const sparkStatus = defineRead({
   },
 });
 
-/** After a failed submission it is all that spark-submit printed, with the reason near the end. */
+/** After a failed submission, the error is the whole output of spark-submit, with the reason near the end. */
 const errorWords = (error: string): string => (error.length > 600 && reasonIn(error)) || brief(error, 600);
 
-/** "" where it can't be told. */
+/** Returns "" if the cost is unknown. */
 function runCost(app: JsonObject, { now, prices }: Facts): string {
   const [ran, size] = [ranMs(app, now), sizeOf(runSpecOf(app))];
   return ran === null || prices === null || size.misread.length > 0 ? "" : costOf(size, prices, ran / 3_600_000);

@@ -1,4 +1,4 @@
-// `spark suspend`: an application's pods are deleted until it is resumed; a schedule starts no more runs.
+// `spark suspend`: deletes a Spark application's pods until it is resumed, or stops a schedule from starting runs.
 
 import { draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// Verbs on where requests go.
+// Lists the verbs for traffic routing.
 
 import { canaryVerbs } from "../canary/index.ts";
 import { switchService } from "./switch.ts";

@@ -1,4 +1,4 @@
-// `switch`: blue-green by one label of a Service's selector.
+// `switch`: makes a blue-green switch by changing one label of a Service's selector.
 
 import { draft, spoken } from "../../changes/drafts/change.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// `traffic`: routes, the share of each backend, and the state of mutual TLS.
+// `traffic`: shows routes, the share of each backend, and the state of mutual TLS.
 
 import { spoken } from "../../changes/drafts/change.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Verbs for upgrades.
+// Lists the verbs for versions and upgrade windows.
 import { versions } from "./versions.ts";
 import { closeWindow } from "./window-close.ts";
 import { openWindow } from "./window-open.ts";

@@ -1,4 +1,4 @@
-// `versions`: what runs in which version where, differences first.
+// `versions`: compares the versions that run in each cluster, differences first.
 
 import { notRead } from "../../changes/render/gaps.ts";
 import { message, type Part } from "../../core/messages/message.ts";

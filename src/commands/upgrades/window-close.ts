@@ -1,4 +1,4 @@
-// `window close`: an upgrade window ends early. That ends a freeze, so the rules on `unfreeze` hold too.
+// `window close`: ends an upgrade window early. That ends a freeze, so the rules on `unfreeze` apply too.
 
 import { windowPlaceWords } from "../../core/records/freezes.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";

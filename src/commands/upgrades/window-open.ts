@@ -1,4 +1,4 @@
-// `window open`: an upgrade window, which is a freeze of everything but its own place.
+// `window open`: opens an upgrade window, which freezes everything outside its own scope.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";

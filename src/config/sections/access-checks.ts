@@ -1,4 +1,4 @@
-// What no definition can say of `access`: roles that nobody could ever have, or that would not end in time.
+// Checks the `access` section for roles that could never be granted or would not end in time.
 
 import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
 import type { Config } from "../../core/config/config.ts";
@@ -12,7 +12,7 @@ import { suggestion, unknown, unlessKnown } from "../suggestion.ts";
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
 const ofClusters = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams"] as const;
 
-/** Paths begin at the section. */
+/** The paths of the problems are relative to the section. */
 export function accessProblems({ access, identity, policy, file }: Config): readonly Problem[] {
   const groups = policy.groups.filter(({ isFormer }) => isFormer !== true).map(({ name }) => String(name));
   const signIn = "People are known in other systems by their sign-in. Configure identity, or remove targets.";

@@ -1,4 +1,4 @@
-// `access.targets`: systems besides Kubernetes in which people get temporary memberships.
+// Defines `access.targets`: systems besides Kubernetes in which people get temporary memberships.
 
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
 import { lastingClaim as claim } from "../../core/config/lasting-claim.ts";
@@ -82,7 +82,7 @@ export const targets = s.list("Systems besides Kubernetes in which people can ge
   check: ownNames("target"),
 });
 
-/** One of no kind is a problem that is told with all others; here it is none. */
+/** Skips a target without a kind. Validation reports it with the other problems. */
 export function targetConfigs(read: s.ValueOf<typeof targets>): readonly AccessTargetConfig[] {
   return read.flatMap((one): readonly AccessTargetConfig[] => {
     const { name, title = name, allowPrivateNetwork: privateAddresses, caFile = null } = one;

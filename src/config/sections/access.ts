@@ -1,4 +1,4 @@
-// `access`: temporary access, and the roles that people can request.
+// Defines the `access` section: temporary access and the roles that people can request.
 
 import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
 import * as s from "../../core/config/settings.ts";
@@ -85,14 +85,16 @@ function roleConfig(read: Role, { maxForMs, known }: Around): RoleConfig {
   };
 }
 
-/** A role of rules stands in the cluster under a name of its own, so that nobody's ClusterRole is ever taken for it. */
+/**
+ * A role with its own rules gets a prefixed name in the cluster, so that it is never confused with another ClusterRole.
+ */
 function boundRole({ name: called, clusterRole, role: local }: Role): RoleConfig["bound"] {
   if (clusterRole !== undefined) return { kind: "ClusterRole", name: clusterRole };
   if (local !== undefined) return { kind: "Role", name: local };
   return { kind: "ClusterRole", name: `countersign:grant:${called}` };
 }
 
-/** A role that its target does not map is a problem that is told with all others. */
+/** Validation reports a role that its target does not map. */
 function membershipIn(target: AccessTargetConfig, called: string): RoleConfig["bound"] {
   return { kind: "membership", target: target.name, name: membershipOf(target, called) ?? "" };
 }

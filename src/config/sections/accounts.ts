@@ -1,4 +1,4 @@
-// `accounts`: under whose names the bot does what nobody typed.
+// Defines the `accounts` section: the identities under which the bot runs unattended commands.
 import { isReservedName } from "../../core/account.ts";
 import * as s from "../../core/config/settings.ts";
 import { ownNames, unlessText } from "../checks.ts";

@@ -1,8 +1,8 @@
-// `agents.oauth`: how the company's provider writes the access tokens of agents.
+// Defines and checks `agents.oauth`: the format of the access tokens that the identity provider issues to agents.
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 
-/** RFC 6749, section 3.3: no space, quote or backslash. They also stand between quotes in a header. */
+/** RFC 6749, section 3.3: no space, quote or backslash. Scopes also appear quoted in a header. */
 const scope = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9_.:/@+#-]+$", maxLength: 200 });
 
 export const oauth = s.optional("How the provider writes access tokens: see docs/integrations/agent-sign-in.md.", {
@@ -43,7 +43,7 @@ export function agentOAuthProblems({ agents, identity }: Config): readonly s.Pro
   const { issuer, scopes, onlyListedClients, loginClientId } = agents.oauth;
   const problems: s.Problem[] = [];
   const add = (key: string, says: string) => problems.push({ path: ["agents", "oauth", key], says });
-  // Subjects of this issuer are taken for those of the sign-in, which only one and the same provider can promise.
+  // This issuer's subjects are treated as those of the sign-in, which is only safe for the same provider.
   if (issuer !== undefined && URL.parse(issuer)?.origin !== URL.parse(identity.provider.issuer)?.origin)
     add("issuer", `“${issuer}” is not at the host of identity.provider.issuer. Both must know the same people.`);
   if (scopes.read === scopes.propose)

@@ -1,4 +1,4 @@
-// `agents`: programs that read and propose over MCP with a person's token.
+// Defines the `agents` section: programs that read and propose over MCP with a person's token.
 import * as s from "../../core/config/settings.ts";
 import { groups } from "../kinds.ts";
 import { oauth } from "./agent-oauth.ts";

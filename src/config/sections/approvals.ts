@@ -1,4 +1,4 @@
-// `approvals` of a rule: who must approve, how surely they are known, and when.
+// Defines the `approvals` of a policy rule: who must approve, at which assurance level, and when.
 
 import * as s from "../../core/config/settings.ts";
 import type { GroupName } from "../../core/ids.ts";
@@ -10,7 +10,7 @@ import { problemsIn } from "../written.ts";
 
 const counts = { minimum: 1, maximum: 20 };
 
-/** Needs within needs: the schema refers to the definition below. */
+/** Nested needs. The schema refers to the definition below. */
 const needs = s.kind<readonly Need[]>(
   {
     ...{ type: "array", items: { $ref: "#/$defs/need" }, minItems: 1 },
@@ -120,14 +120,14 @@ export const approvals = s.object(
   { check: hasOneNeed },
 );
 
-/** What a rule's approvals are read within: the rest of the policy. */
+/** The parts of the policy that a rule's approvals depend on. */
 export interface AroundApprovals {
   readonly defaults: Policy["defaults"];
   readonly zone: string;
   readonly onePersonMeets: "one-rule" | "several-rules";
 }
 
-/** What is not written is not there either, so that a policy's digest changes with its words alone. */
+/** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
 export function requirementOf(read: s.ValueOf<typeof approvals>, around: AroundApprovals): Requirement {
   const { count, from, distinctGroups, all, any, stages, ...asked } = read;
   const { denials, expiresInMs, startWithinMs, reasonToAsk, reasonToApprove, veto, ticket, rings, hours, ...more } =

@@ -1,4 +1,4 @@
-// `breakglass`: who can run what without its missing approvals, and who reviews it.
+// Defines the `breakglass` section: who can run a request without its approvals, and who reviews that.
 
 import * as s from "../../core/config/settings.ts";
 import type { RiskKind } from "../../core/policy/risk.ts";

@@ -1,4 +1,4 @@
-// `channels`: where people read of requests, and what they mean by short targets there.
+// Defines the `channels` section: the approvals and audit channels, and default targets for each channel.
 import * as s from "../../core/config/settings.ts";
 import { channel, clusterName, name } from "../kinds.ts";
 

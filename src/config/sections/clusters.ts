@@ -1,4 +1,4 @@
-// `clusters`: where changes happen, and what people are called there.
+// Defines the `clusters` section: how the bot reaches each cluster and impersonates people there.
 import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
@@ -6,7 +6,7 @@ import { approvedPrefix } from "../../core/kube/role.ts";
 import { keysIn, ownNames, unless, unlessText, within } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
-/** The cluster's own names and those of approvals are nobody's. */
+/** Nobody may have a name that is reserved for the cluster itself or for approvals. */
 const isFreeName = unlessText(
   (written) => ![approvedPrefix, "system:"].some((reserved) => written.startsWith(reserved)),
   `is reserved: names with system: belong to the cluster, names with ${approvedPrefix} to approvals.`,

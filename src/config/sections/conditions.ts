@@ -1,4 +1,4 @@
-// What a rule asks: who, what, where and when.
+// Defines the `when` conditions of policy rules, freezes and break-glass.
 
 import * as s from "../../core/config/settings.ts";
 import type { Match } from "../../core/policy/match.ts";
@@ -29,7 +29,7 @@ const person = {
   onCall: s.names("On-call schedules. They must be on call in one of these."),
 };
 
-/** The plan, its place and time: all that break-glass can ask too. */
+/** Conditions on the plan, its scope and the time. Break-glass can use these too. */
 const aboutPlan = {
   verbs: s.names("Verbs, such as `rollback` or `set image`.", { default: [] }),
   actions: actions("`read`, `change`, or `own` for verbs about the bot itself.", { default: [] }),
@@ -124,7 +124,7 @@ export const ruleCondition = s.optional(matches, {
   severity: s.namesOf<Severity>()("`P0` to `P3`. Such an incident must have one of these severities."),
 });
 
-/** What conditions mean that say nothing else. */
+/** The policy's default time zone and its calendars. */
 export interface Around {
   readonly zone: string;
   readonly calendars: readonly Calendar[];
@@ -132,7 +132,7 @@ export interface Around {
 
 type Condition = s.ValueOf<typeof planCondition> & Partial<s.ValueOf<typeof ruleCondition>>;
 
-/** Only what is written is in it, so that a policy's digest changes with its words alone. */
+/** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
 export function matchOf({ incident, severity, ...read }: Condition, { zone, calendars }: Around): Match {
   const { actions: verbKinds, hours, outside, calendars: on, outsideCalendars: notOn, if: expression, ...rest } = read;
   return {
@@ -149,7 +149,7 @@ export function matchOf({ incident, severity, ...read }: Condition, { zone, cale
   };
 }
 
-/** A name without a calendar has no days: checking refuses it. */
+/** An unknown name gets a calendar without days. The policy check refuses it. */
 export function calendarsOf(named: readonly string[], calendars: readonly Calendar[]): readonly Calendar[] {
   return named.map((name) => calendars.find((one) => one.name === name) ?? { name, zone: "UTC", days: [] });
 }

@@ -1,4 +1,4 @@
-// `database`: PostgreSQL in place of the file in the data directory.
+// Defines the `database` section: PostgreSQL instead of the database file in the data directory.
 import type { DatabaseConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 

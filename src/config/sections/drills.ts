@@ -1,4 +1,4 @@
-// `incidents.drills`: how long a drill lasts, and the times that the team aims for.
+// Defines `incidents.drills`: the length of a drill and the team's target times.
 import * as s from "../../core/config/settings.ts";
 
 const length = (says: string, usual: string) => s.duration(says, { default: usual, pattern: "^[1-9][0-9]{0,2}[mh]$" });

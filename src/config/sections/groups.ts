@@ -1,4 +1,4 @@
-// `groups`: who belongs together.
+// Defines and checks the `groups` section: named groups of people and where their members come from.
 
 import * as s from "../../core/config/settings.ts";
 import { asGroupName } from "../../core/ids.ts";
@@ -39,7 +39,7 @@ export const groups = s.list("Groups of people, from this file, from Slack or fr
   check: (written) => [...ownNames("group")(written), ...formerNames(written), ...nesting(written)],
 });
 
-/** An earlier name is a group of its own, with the people of the one that had it. */
+/** Each former name becomes a separate group that contains the renamed group. */
 export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
   const earlier = read.flatMap(({ name: called, was, onCall }) =>
     was.map((before) => ({
@@ -56,7 +56,7 @@ function hasMembers(written: Json): readonly s.Problem[] {
   return [{ path: [], says }];
 }
 
-/** Two groups of one name would be one, with the people of both. */
+/** Two groups with the same name would merge their members. */
 function formerNames(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
   const taken = new Set(all.map((each) => textAt(each, "name")));

@@ -1,4 +1,4 @@
-// `identity`: how people sign in.
+// Defines the `identity` section: sign-in with the company's OpenID Provider and with Slack.
 import { type IdentityConfig, signingAlgorithms } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
@@ -83,7 +83,7 @@ function urlProblems(written: Json, ...path: readonly string[]): readonly s.Prob
   return [{ path, says: `“${url}” must begin with https://, so that nobody can read sign-ins on the way.`, came: url }];
 }
 
-/** `mapped`: claims that name people in clusters, which are kept too without being listed twice. */
+/** `mapped` lists the claims that name people in clusters. They are stored too, without being listed twice. */
 export function identityConfig(
   { groupsExpireAfterMs: groupMaxAgeMs, ...read }: s.ValueOf<typeof identity>,
   mapped: readonly string[],

@@ -1,4 +1,4 @@
-// `incidents`: who is called, how fast, where updates go, the checklists, and Alertmanager's webhook.
+// Defines the `incidents` section: escalation, response times, updates, checklists and the Alertmanager webhook.
 
 import { clusterLabelKeys } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
@@ -137,7 +137,7 @@ export const incidents = s.optional("Incidents. They work without this section."
   }),
 });
 
-/** `whyNot` says why a command is not one that only reads. */
+/** `checkCommand` returns why a command is not read-only, or null. */
 export function incidentProblems(
   config: Config,
   whyNot: (command: string) => string | null = () => null,

@@ -1,4 +1,4 @@
-// `jobs`: how much runs at once, and the queue that replicas share.
+// Defines the `jobs` section: concurrency limits and the Redis queue that replicas share.
 import type { JobsConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 

@@ -1,4 +1,4 @@
-// `limits`: how large and how frequent what people send may be.
+// Defines the `limits` section: manifest sizes, rate limits, the group cache and the longest delegation.
 import * as s from "../../core/config/settings.ts";
 
 const aMinute = { minimum: 1, maximum: 1_000 };

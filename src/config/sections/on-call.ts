@@ -1,4 +1,4 @@
-// `onCall`: who is asked first when something waits for approval.
+// Defines the `onCall` section: schedules from a static rotation, an iCalendar feed or PagerDuty.
 import type { Config, OnCallConfig, RotationConfig, ScheduleConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -6,7 +6,7 @@ import { subjectIn } from "../../core/person.ts";
 import { endsLater, exactlyOne, ownNames } from "../checks.ts";
 import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } from "../kinds.ts";
 
-/** As rules name people in `subjects`. */
+/** A person, in the form that rules use in `subjects`. */
 const somebody = s.kind<string>({
   ...{ type: "string", pattern: "^([UW][A-Z0-9]{2,}|https://[^# ]{1,500}#.{1,500})$", examples: ["U024BE7LH"] },
 });
@@ -105,7 +105,7 @@ export const onCall = s.object(
   },
 );
 
-/** One without a keeper is a problem that is told with all others; here it is none. */
+/** Skips a schedule without a source. Validation reports it with the other problems. */
 export function onCallConfig(read: s.ValueOf<typeof onCall> | undefined): OnCallConfig {
   const schedules = (read?.schedules ?? []).flatMap((one): readonly ScheduleConfig[] => {
     const { name: called, static: written, ical, pagerduty } = one;
@@ -128,7 +128,10 @@ function rotationConfig({ timeZone, overrides, ...rest }: s.ValueOf<typeof rotat
   };
 }
 
-/** Nobody could ever be linked with a sign-in of another issuer than the configured one. Paths begin at the schedules. */
+/**
+ * Reports people of another issuer than the configured one, who could never sign in. The paths are relative to the
+ * schedules.
+ */
 export function strangersIn({ onCall: { schedules }, identity, file }: Config): readonly s.Problem[] {
   const issuer = identity?.provider.issuer;
   const why = issuer === undefined ? "nobody can sign in: “identity” is missing" : `people sign in at ${issuer}`;

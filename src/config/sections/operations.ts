@@ -1,4 +1,4 @@
-// `http` and `operations`: where people reach the bot, and where a supervisor does.
+// Defines the `http` and `operations` sections: the public port, the monitoring port and tracing.
 import type { OperationsConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { channel } from "../kinds.ts";

@@ -1,4 +1,4 @@
-// `policy`: who may do what, and whose approval it needs.
+// Defines the `policy` section (rules, freezes, calendars) and builds the `Policy` with its digest.
 
 import * as s from "../../core/config/settings.ts";
 import { digestOf } from "../../core/json/digest.ts";
@@ -100,16 +100,18 @@ export const policy = s.object(
   },
 );
 
-/** What a policy is read within: the rest of the file. */
+/** The parts of the configuration that a policy depends on. */
 export interface PolicySetting {
   readonly groups: readonly GroupConfig[];
-  /** Of the people whom a rule allows something that names none: `linked` where sign-in is configured. */
+  /**
+   * The assurance that a rule requires if it allows something and names none. It is `linked` if sign-in is configured.
+   */
   readonly assurance: Assurance;
   readonly breakGlass?: BreakGlassSection | undefined;
   readonly agents?: Pick<AgentsConfig, "approvers"> | undefined;
 }
 
-/** Names in it may still be unknown. */
+/** The result may still contain unknown names. */
 export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting): Policy {
   const { groups, assurance, breakGlass, agents } = setting;
   const { timeZone, onePersonMeets } = read;
@@ -129,7 +131,7 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting)
     ...(breakGlass && { breakGlass: breakGlassOf(breakGlass, around) }),
   };
   const meant = { ...canonical, rules: canonical.rules.map((one) => withSaidDefaults(one, defaults)) };
-  // As if a rule had said it. The section itself is in the digest of the whole configuration.
+  // Treated like a rule's requirement. The `agents` section itself is in the digest of the whole configuration.
   const atLeast = agents && requirementOf(s.readSetting(approvals, { count: 1, from: agents.approvers }), around);
   return {
     digest: digestOf(meant as unknown as Json),
@@ -140,8 +142,8 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting)
 }
 
 /**
- * A value that differs from the default was surely said. So a policy's digest only tells where a rule repeats a default, and
- * those without such a rule have the digest that they always had.
+ * A value that differs from the default must be explicit. The digest therefore only notes where a rule repeats a
+ * default, which keeps the digests of all other policies stable.
  */
 function withSaidDefaults(one: Rule, defaults: Policy["defaults"]): object {
   if (one.effect.kind !== "approvals") return one;

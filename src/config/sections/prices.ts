@@ -1,4 +1,4 @@
-// `prices`: what an hour of requested resources costs.
+// Defines the `prices` section: hourly prices of CPU, memory and GPUs.
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { mapAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// `reports`: commands that the bot types by itself, at times of the week or the month.
+// Defines the `reports` section: read-only commands that the bot runs weekly or monthly.
 import type { AccountConfig, ReportConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { ownNames } from "../checks.ts";
@@ -29,7 +29,7 @@ export function reportConfigs(read: s.ValueOf<typeof reports>, usualZone: string
   return read.map((one) => ({ timeZone: usualZone, days: [], ...one }));
 }
 
-/** `whyNot` says why the bot cannot type a command by itself; null where it can. */
+/** `checkCommand` returns why the bot can't run a command unattended, or null. */
 export function reportProblems(
   {
     reports: all,

@@ -1,4 +1,4 @@
-// `retention`: when old requests and log entries are deleted, and which times are too short to be safe.
+// Defines the `retention` section (when old requests and audit entries are deleted) and checks its minimums.
 import type { Config, RetentionConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -24,11 +24,14 @@ const dayMs = 86_400_000;
 
 interface Floor {
   readonly ms: number;
-  /** Why it cannot be less. */
+  /** The reason for this minimum. */
   readonly what: string;
 }
 
-/** What is alive is kept whatever the span; one that is at least as long as anything can be alive leaves people time to look. */
+/**
+ * Active records are never deleted. A retention at least as long as the longest lifetime leaves people time to inspect
+ * them.
+ */
 export function retentionProblems(config: Config): readonly s.Problem[] {
   if (config.retention === null) return [];
   const { requestsMs, recordsMs } = config.retention;

@@ -1,4 +1,4 @@
-// `incidents.tracker`: where follow-ups become tickets.
+// Defines `incidents.tracker`: the issue tracker in which follow-ups become tickets.
 
 import * as s from "../../core/config/settings.ts";
 import { trackerKinds } from "../../core/config/tracker.ts";

@@ -1,4 +1,4 @@
-// What follows from a value that never changes is worked out once, and forgotten with it.
+// Memoizes a function of one immutable object. The result is garbage-collected with the object.
 
 export function kept<K extends WeakKey, T>(make: (about: K) => T): (about: K) => T {
   const made = new WeakMap<K, { readonly value: T }>();

@@ -1,6 +1,6 @@
-// The same for each of many things, a few at a time.
+// Maps over items with a limit on concurrency.
 
-/** In the order of the items. Throws what one of them throws. */
+/** Returns the results in the order of the items. Rejects if any call does. */
 export async function severalAtOnce<T, R>(
   items: readonly T[],
   atOnce: number,

@@ -1,7 +1,11 @@
-// The environment of a thread that reads strangers' input: nothing of the process's, which holds tokens.
+// Builds a minimal environment for worker threads that parse untrusted input.
+// The process's own environment holds tokens.
 import { getCompileCacheDir } from "node:module";
 
-/** Only where Node keeps compiled modules, if it does: without that, each start from the sources strips and compiles them anew. */
+/**
+ * Passes only Node's compile cache, if there is one. Without it, each start from the sources compiles the modules
+ * again.
+ */
 export function threadEnv(): Record<string, string> {
   const cache = getCompileCacheDir();
   return cache === undefined ? {} : { NODE_COMPILE_CACHE: cache };

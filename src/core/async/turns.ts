@@ -1,4 +1,4 @@
-// Work of some milliseconds gets a turn of the event loop for itself: what many ask at once never holds up everything else.
+// Yields to the event loop between pieces of CPU-heavy work, so that they don't block everything else.
 
 let last: Promise<void> = Promise.resolve();
 

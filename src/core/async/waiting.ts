@@ -1,4 +1,4 @@
-// Which sources a command waits for, so that the surface can say so before there is an answer.
+// Tracks which sources a command is waiting for, so that the surface can show that before the answer.
 import { AsyncLocalStorage } from "node:async_hooks";
 
 /** Told when a wait begins; what it returns is called when the wait ends. */
@@ -8,7 +8,7 @@ const listener = new AsyncLocalStorage<OnWait>();
 
 export const watchWaits = <T>(onWait: OnWait, work: () => T): T => listener.run(onWait, work);
 
-/** `source` is its name for people. Where nobody watches, this is only the answer. */
+/** `source` is the name that people see. Without a listener this only returns the answer. */
 export function waitingFor<T>(source: string, answer: Promise<T>): Promise<T> {
   return answer.finally(listener.getStore()?.(source));
 }

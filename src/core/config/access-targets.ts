@@ -1,22 +1,22 @@
-// Systems beside Kubernetes, as the configuration names them, and what their roles are called there.
+// Configuration types of the systems besides Kubernetes that grant access: SCIM, GitHub and DataOS.
 import { digestOf, shortDigest } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
 
 interface CommonTarget {
-  /** As roles of the catalogue name it in `on`. */
+  /** The name that catalogue roles use in `on`. */
   readonly name: string;
   readonly title: string;
   /** The environment variable that holds the credential. */
   readonly tokenEnv: string;
-  /** The claim of the sign-in by which people are found there. */
+  /** The sign-in claim that identifies people in this system. */
   readonly claim: string;
-  /** Whether it may stand in a private network. */
+  /** Whether its address may be in a private network. */
   readonly privateAddresses: boolean;
   /** A file of certificates (PEM) to trust in place of the usual ones, or null. */
   readonly caFile: string | null;
 }
 
-/** `roles` are of the catalogue; what they map to is what memberships are of. */
+/** `roles` maps each catalogue role to the group, team or use case that people become members of. */
 export type AccessTargetConfig =
   | (CommonTarget & {
       readonly kind: "scim";
@@ -40,7 +40,7 @@ export type AccessTargetConfig =
 
 export interface UseCase {
   readonly id: string;
-  /** Authorization atom → what it is about, as the use case asks for it. */
+  /** Authorization atom → its value, as the use case requires it. */
   readonly values: JsonObject;
 }
 
@@ -53,7 +53,10 @@ export function useCaseIdIn(name: string): string {
   return name.split("#")[0] ?? "";
 }
 
-/** What a membership is of there: what plans, records and grants keep, whatever the configuration maps the role to later. */
+/**
+ * Returns the system's own name for a role. Plans, audit records and grants store this name, so a later change of the
+ * mapping does not affect them.
+ */
 export function membershipOf(target: AccessTargetConfig, role: string): string | null {
   const of = target.roles.get(role);
   if (of === undefined) return null;

@@ -1,13 +1,13 @@
-// How agents' access tokens look at the company's provider, and the addresses that follow from the configuration.
+// The OAuth settings for agents' access tokens, and the URLs derived from them.
 
 export interface AgentOAuth {
-  /** Absent: that of `identity.provider`. Either way its subjects are those that people's links name. */
+  /** Defaults to the issuer of `identity.provider`. In either case its subjects must be those of people's sign-ins. */
   readonly issuer?: string;
   /** Absent: the resource. */
   readonly audience?: string;
-  /** As access tokens name them. */
+  /** The scopes' names in access tokens. */
   readonly scopes: Readonly<Record<AgentScope, string>>;
-  /** Before a scope's name where a client asks for it, and not in tokens. */
+  /** Clients put this before a scope's name when they request it. Tokens don't contain it. */
   readonly scopePrefix?: string;
   readonly subjectClaim: string;
   readonly introspect: boolean;
@@ -21,10 +21,10 @@ export const mcpPath = "/mcp";
 /** RFC 9728, section 3. */
 export const resourceMetadataPath = "/.well-known/oauth-protected-resource";
 
-/** RFC 8707: what tokens are asked for. Clients compare it with their address after they have normalised that. */
+/** The resource that tokens are requested for (RFC 8707). Clients compare it with their normalized server URL. */
 export const resourceOf = (baseUrl: string): string => `${new URL(baseUrl).origin}${mcpPath}`;
 
-/** What a client asks the provider for. */
+/** Returns the scope that a client requests from the provider. */
 export const askedScope = ({ scopePrefix = "", scopes }: AgentOAuth, scope: AgentScope): string =>
   `${scopePrefix}${scopes[scope]}`;
 
@@ -33,7 +33,7 @@ export interface LoginMetadata {
   readonly client_id?: string;
   readonly port?: number;
   readonly scope_prefix?: string;
-  /** As they are asked for. */
+  /** The scopes as a client requests them. */
   readonly scopes: Readonly<Record<AgentScope, string>>;
 }
 

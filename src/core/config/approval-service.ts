@@ -1,4 +1,4 @@
-// The section `approval-service` of the configuration: who may call, how much, and where answers may go.
+// Defines the configuration section `approval-service`: its callers, their limits and their callback URLs.
 import { at, type Json, listAt, textAt } from "../json/json.ts";
 import type { ServiceSettings } from "../ports/statements.ts";
 import { approvalService } from "../records/statement.ts";

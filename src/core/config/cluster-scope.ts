@@ -15,13 +15,13 @@ export interface ClusterScope {
   readonly aliases: Labels;
 }
 
-/** Fits data whose label has one of the values. */
+/** Matches data whose label has one of the values. */
 export interface ClusterMatcher {
   readonly label: string;
   readonly values: readonly string[];
 }
 
-/** What a server answers with when it is asked about one cluster. */
+/** The clusters that a server's answer covers when it is asked about one cluster. */
 export interface ClusterView {
   readonly scope: ClusterScope;
   /** The clusters whose data the answer may hold. */
@@ -39,7 +39,7 @@ export interface UnknownCluster {
 export const defaultLabel = "cluster";
 
 export const emptyScope: ClusterScope = { clusters: [], known: [], label: null, aliases: {} };
-/** Of a port that is not narrowed. */
+/** The view of a port that is not narrowed to a cluster. */
 export const emptyView: ClusterView = { scope: emptyScope, clusters: [], matcher: null };
 
 /** A server that can't be narrowed to the cluster answers with all of its own. */

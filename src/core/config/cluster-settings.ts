@@ -1,4 +1,4 @@
-// The keys `clusterLabel` and `clusterAliases`, which outside systems and the alert webhook share.
+// Defines the config keys `clusterLabel` and `clusterAliases`, shared by outside systems and the alert webhook.
 
 import { mapAt } from "../json/json.ts";
 import { type ClusterScope, defaultLabel } from "./cluster-scope.ts";

@@ -1,4 +1,4 @@
-// The configuration, checked and typed: what the one YAML file says.
+// The types of the validated configuration, which is loaded from one YAML file.
 
 import type { ClusterName } from "../ids.ts";
 import type { JsonObject } from "../json/json.ts";
@@ -25,27 +25,27 @@ export interface Config {
   };
   readonly command: string;
   readonly onCall: OnCallConfig;
-  /** Under whose names the bot does what nobody typed. */
+  /** The identities under which the bot runs unattended commands. */
   readonly accounts: readonly AccountConfig[];
-  /** Commands that the bot types by itself. */
+  /** Commands that the bot runs on a schedule. */
   readonly reports: readonly ReportConfig[];
   readonly incidents: IncidentsConfig;
-  /** Of each cluster; empty where the file has no price list. */
+  /** One entry per cluster. Empty if the file has no price list. */
   readonly prices: readonly (Prices & { readonly cluster: string })[];
   readonly runbooks: readonly Runbook[];
-  /** As whom scheduled commands run; null: nothing can be scheduled. */
+  /** The account that runs scheduled commands. null: nothing can be scheduled. */
   readonly schedules: { readonly account: string } | null;
   /**
-   * As the file has it; the one in force may be another until this one is accepted. Its digest covers all that is
-   * countersigned, identity and clusters too.
+   * The file's policy. Another one may be in force until this one is accepted. Its digest covers every part that needs
+   * approval, including identity and clusters.
    */
   readonly policy: Policy;
-  /** What of the file is countersigned when it changes, as it was checked: this is stored. */
+  /** The validated parts of the file whose changes need approval. This is what is stored. */
   readonly policySource: JsonObject;
-  /** The whole file as it was checked: an accepted policy is read again within it. */
+  /** The whole validated file. An accepted policy is reloaded within it. */
   readonly file: JsonObject;
   readonly audit: {
-    /** The second place: a directory outside the data directory that takes every checkpoint. */
+    /** The checkpoint store: a directory outside the data directory that receives every checkpoint. */
     readonly checkpoints: string;
   };
   /** null: everything is kept for ever. */
@@ -61,7 +61,7 @@ export interface Config {
     readonly votesPerMinute: number;
     readonly commandsPerMinute: number;
   };
-  /** What can be granted for a time. */
+  /** The roles for temporary access. */
   readonly access: AccessConfig;
   readonly http: {
     readonly port: number;
@@ -71,25 +71,25 @@ export interface Config {
   };
   readonly jobs: JobsConfig;
   readonly operations: OperationsConfig;
-  /** How people sign in; null: nobody can, and Slack's directory is all that is known of them. */
+  /** The sign-in settings. null: nobody can sign in, and people are known only from Slack's directory. */
   readonly identity: IdentityConfig | null;
   /** null: agents are not let in. */
   readonly agents: AgentsConfig | null;
-  /** Words of the policy that match nothing, each with its line and what would be right. Absent: there are none. */
+  /** Names in the policy that match nothing, each with its line and a suggestion. Absent: none. */
   readonly warnings?: readonly string[];
 }
 
-/** After which spans the words of what is over are pruned. */
+/** How long the content of finished requests and audit records is kept. */
 export interface RetentionConfig {
-  /** From a request's end on. */
+  /** Counted from the end of a request. */
   readonly requestsMs: number;
-  /** null: records keep their words for ever. */
+  /** null: audit records keep their content forever. */
   readonly recordsMs: number | null;
-  /** The directory that takes what is pruned first; null: none does. */
+  /** The directory that receives a copy before data is pruned. null: no copies. */
   readonly archive: string | null;
 }
 
-/** What runs by itself, how much of it at once, and the queue that replicas share. */
+/** The concurrency of background jobs, and the queue that replicas share. */
 export interface JobsConfig {
   readonly limits: JobLimits;
   /** The environment variable that holds the address of a Redis. */
@@ -98,11 +98,11 @@ export interface JobsConfig {
   readonly redisPrefix: string;
 }
 
-/** How the bot itself is watched. */
+/** Settings for monitoring the bot itself. */
 export interface OperationsConfig {
   readonly port: number;
   readonly host: string;
-  /** The channel of those who run the bot, by name or id; null: the audit channel. */
+  /** The operators' channel, by name or id. null: the audit channel. */
   readonly notifyChannel: string | null;
   readonly traces: TracesConfig | null;
 }
@@ -112,13 +112,13 @@ export interface TracesConfig {
   readonly endpoint: string;
   /** Name of the environment variable that holds further headers. */
   readonly headersEnv: string | null;
-  /** Of so many requests in a hundred the trace is kept. */
+  /** The percentage of requests whose trace is kept. */
   readonly percent: number;
 }
 
-/** How PostgreSQL is used, where it is. */
+/** The PostgreSQL settings. */
 export interface DatabaseConfig {
-  /** The file has the section: without an address the bot does not start. */
+  /** True if the file has the section. The bot then does not start without an address. */
   readonly isWanted: boolean;
   /** The environment variable that holds the address. */
   readonly urlEnv: string;
@@ -145,9 +145,9 @@ export interface IdentityConfig {
     /** Name of the environment variable that holds it. */
     readonly clientSecretEnv: string;
     readonly scopes: readonly string[];
-    /** The claim that holds groups; null: the provider tells none. */
+    /** The claim that holds groups. null: the provider reports none. */
     readonly groupsClaim: string | null;
-    /** Claims that are kept with a link; no other is. */
+    /** The only claims that are stored with a link. */
     readonly claims: readonly string[];
     /** The one algorithm of its ID tokens (RFC 7518, section 3.1). */
     readonly signingAlgorithm: SigningAlgorithm;
@@ -158,7 +158,7 @@ export interface IdentityConfig {
   readonly slack: { readonly clientId: string; readonly clientSecretEnv: string };
   /** Groups of a sign-in older than this are weak. */
   readonly groupMaxAgeMs: number;
-  /** A sign-in that met a step-up counts as one for so long. */
+  /** How long a sign-in that met a step-up counts as fresh. */
   readonly stepUpFreshForMs: number;
   /** `baseUrl` may be http on the loopback: for the demo only. */
   readonly allowHttpLoopback: boolean;
@@ -170,13 +170,13 @@ export interface ClusterConfig {
   readonly access:
     | { readonly kind: "kubeconfig"; readonly file: string | null; readonly context: string | null }
     | { readonly kind: "in-cluster" };
-  /** Where people's own machines reach it, and a file with the authority of its certificate there; absent: as the bot does. */
+  /** The API server's address for people's own machines, and its CA file. Absent: the same as for the bot. */
   readonly publicServer?: { readonly url: string; readonly certificateAuthority?: string };
   readonly isDefault: boolean;
   /** Paths whose values may differ between two dry runs, e.g. a webhook's random annotation. */
   readonly unstablePaths: readonly string[];
   readonly watchTlsSecrets?: true;
-  /** What people are called there; without it every call is the bot's own. */
+  /** Maps people to users of this cluster. Without it, every call is made as the bot. */
   readonly impersonation?: ImpersonationConfig;
 }
 
@@ -187,13 +187,13 @@ export interface ImpersonationConfig {
     /** `idp`: the groups of the sign-in; else the claim whose value is the one group. */
     readonly from: string;
     readonly prefix: string;
-    /** Names with stars, as the IdP has them; other groups are left out. null: all count. */
+    /** Glob patterns of the IdP's group names. Other groups are left out. null: all count. */
     readonly only: readonly string[] | null;
   } | null;
   readonly uidClaim: string | null;
   /** Key → claim. */
   readonly extra: Readonly<Record<string, string>>;
-  /** Whose rights people have who are not linked; null: they are refused. */
+  /** The identity for people who have not signed in. null: they are refused. */
   readonly unlinked: { readonly user: string; readonly groups: readonly string[] } | null;
 }
 
@@ -241,11 +241,11 @@ export type ScheduleConfig =
 
 interface KeptElsewhere {
   readonly name: string;
-  /** As the keeper names people → Slack's member id. */
+  /** The schedule provider's name for a person → Slack's member id. */
   readonly people: ReadonlyMap<string, string>;
   readonly refreshMs: number;
   readonly maxAgeMs: number;
-  /** Whether it may stand in a private network. */
+  /** Whether its address may be in a private network. */
   readonly privateAddresses: boolean;
 }
 
@@ -261,17 +261,17 @@ export interface RotationConfig {
   readonly overrides: readonly { readonly userId: string; readonly from: number; readonly until: number }[];
 }
 
-/** What a check of a policy at load looks at. */
+/** The inputs for checking a policy when it is loaded. */
 export interface PolicyFacts {
   readonly policy: Policy;
   readonly clusters: readonly ClusterConfig[];
   /** Every verb of the bot. */
   readonly verbs: readonly string[];
-  /** Those of them that ask for a change, and so can wait for approvals; absent where that is not known. */
+  /** The verbs that request a change, and so can wait for approvals. Absent if unknown. */
   readonly changing?: readonly string[];
   /** Verb → the names of its parameters that rules see as `args`; absent where they are not known. */
   readonly params?: Readonly<Record<string, readonly string[]>>;
-  /** Of the sign-in by which people are known; absent where there is none, or none is known. */
+  /** The issuer of the sign-in. Absent if there is none or it is unknown. */
   readonly issuer?: string;
   /** Names of the accounts. */
   readonly accounts?: readonly string[];
@@ -279,24 +279,26 @@ export interface PolicyFacts {
   readonly clients?: readonly string[];
   /** Every outside system of the bot; absent where they are not known. */
   readonly systems?: readonly string[];
-  /** Names of the on-call schedules; absent where they are not known: no name of one is then refused. */
+  /** The names of the on-call schedules. If absent, no schedule name is refused. */
   readonly schedules?: readonly string[];
   /** The catalogue's roles and other systems; absent where they are not known. */
   readonly access?: Pick<AccessConfig, "roles" | "targets">;
-  /** Whether the file says if one person may count for several rules: then nobody is surprised. */
+  /** Whether the file states explicitly if one person may count for several rules. */
   readonly saysWhoCounts?: boolean;
-  /** For what was right once and is over. Absent at a start, so that no date ever keeps the bot from starting. */
+  /**
+   * The current time, to find dates that have passed. Absent at start-up, so that no date keeps the bot from starting.
+   */
   readonly now?: number;
 }
 
-/** Something wrong with a policy; `path` is in the words of the file, e.g. `policy.rules.3.when.verbs.0`. */
+/** A problem in a policy. `path` uses the file's keys, e.g. `policy.rules.3.when.verbs.0`. */
 export interface PolicyProblem {
   readonly path: readonly (string | number)[];
   readonly says: string;
-  /** What would be right, when it is one of a list: the nearest is suggested. */
+  /** The valid values, if there is a list of them. The nearest is suggested. */
   readonly known?: readonly string[];
   readonly came?: string;
-  /** Such as a word that matches nothing: the policy is loaded all the same, and whoever keeps it is warned. */
+  /** The policy still loads, with a warning. An example is a name that matches nothing. */
   readonly isWarning?: true;
 }
 

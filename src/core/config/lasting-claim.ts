@@ -1,4 +1,4 @@
-// The setting that names the claim of a sign-in by which a person is found in another system.
+// The config value type for a sign-in claim that identifies a person permanently, such as `sub`.
 import * as s from "./settings.ts";
 
 /** Claims that can pass to another person (OpenID Connect Core 1.0, section 5.7). */

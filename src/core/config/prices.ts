@@ -1,4 +1,4 @@
-// What requested resources cost, by the price list of the configuration.
+// Computes and formats the cost of requested CPU, memory and GPUs from the configured prices.
 
 /** For one hour. */
 export interface Prices {
@@ -34,7 +34,7 @@ export function costFormula({ cores, memoryBytes, gpus }: Requested, prices: Pri
   return `${sum} + ${counted(gpus, "GPU")} × ${prices.gpuHour}`;
 }
 
-/** `1,250.00 EUR`. What costs anything is never shown as free. */
+/** Formats an amount as `1,250.00 EUR`. A cost above zero is never shown as free. */
 export function money(amount: number, { currency }: Pick<Prices, "currency">): string {
   if (amount > 0 && amount < 0.005) return `less than 0.01 ${currency}`;
   return `${amount.toLocaleString("en-US", { minimumFractionDigits: 2, maximumFractionDigits: 2 })} ${currency}`;
@@ -49,7 +49,7 @@ export interface Cost {
   readonly formula: string;
 }
 
-/** Of one size, or of the sizes before and after. A sentence where it can't be known. */
+/** Returns the cost of one size, or of the sizes before and after. Returns a sentence if it is unknown. */
 export function costOfPods(pod: Requested, sizes: readonly number[], prices: Prices | null): Cost | string {
   if (prices === null) return "The cost is unknown: the bot's configuration has no prices.";
   if (pod.cores + pod.memoryBytes + pod.gpus === 0)

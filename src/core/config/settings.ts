@@ -1,4 +1,4 @@
-// Settings, defined once: a definition is a JSON Schema that also knows the type and the defaults of what it lets through.
+// Builders for configuration settings. One definition gives the JSON Schema, the TypeScript type and the defaults.
 import type { Json, JsonObject } from "../json/json.ts";
 import { isRefusal } from "../refusal.ts";
 import { readDuration } from "../verbs/params.ts";
@@ -38,14 +38,14 @@ export const check: unique symbol = Symbol("check");
 const reads: unique symbol = Symbol("reads");
 const unit: unique symbol = Symbol("unit");
 
-/** What is wrong, where, and what came. */
+/** A configuration problem: its path, a message and the value that was found. */
 export interface Problem {
   readonly path: readonly (string | number)[];
   readonly says: string;
   readonly came?: string;
 }
 
-/** What a JSON Schema cannot say of a value that it lets through; paths begin at the value. */
+/** A check that JSON Schema can't express, run on a value that passed the schema. Paths are relative to the value. */
 export type Check = (written: Json) => readonly Problem[];
 
 /** `expiresIn: 5m` is read as `expiresInMs: 300000`, and `from: 08:00` as `fromMinute: 480`. */
@@ -56,7 +56,7 @@ export interface Setting<Value = unknown, In extends Unit = Unit> extends Schema
   readonly [unit]: In;
 }
 
-/** What is read where the definition lets something through. */
+/** The type that a setting is read as. */
 export type ValueOf<S> = S extends Setting<infer Value> ? Value : never;
 type UnitOf<S> = S extends Setting<unknown, infer In> ? In : "";
 
@@ -66,7 +66,7 @@ interface More extends Schema {
   readonly check?: Check;
 }
 
-/** A kind of value; `read` makes it of what the schema has let through. */
+/** Defines a kind of value. `read` converts a value that passed the schema. */
 export function kind<Value, In extends Unit = "">(
   schema: More,
   read: (written: Json) => Value = (written) => written as Value,
@@ -131,7 +131,7 @@ export function list<Value, const M extends More = object>(
   return kind({ type: "array", items, maxItems: 10_000 }, read)(description, more);
 }
 
-/** Keys that people choose, each with such a value. */
+/** A map with keys that people choose, and values of one kind. */
 export function map<Value, const M extends More = object>(
   description: string,
   values: Setting<Value>,
@@ -159,7 +159,7 @@ export function namesOf<Name extends string>(more: More = {}) {
 }
 export const names = namesOf<string>();
 
-/** The same setting, read further. */
+/** Returns the same setting with a further conversion of its value. */
 export function readAs<Value, In extends Unit, Made>(
   setting: Setting<Value, In>,
   make: (read: Value) => Made,
@@ -167,7 +167,7 @@ export function readAs<Value, In extends Unit, Made>(
   return { ...setting, [reads]: (written) => make(setting[reads](written)) };
 }
 
-/** Reads what the schema has let through; for what is left out, give `{}`. */
+/** Reads a value that passed the schema. Pass `{}` for an object that is left out. */
 export function readSetting<Value>(setting: Setting<Value>, written: Json): Value {
   return setting[reads](written);
 }

@@ -1,4 +1,5 @@
-// When a schedule starts, from words or from cron. All texts are in lower case, with single spaces.
+// Parses a schedule's start times from plain words or cron.
+// All input is in lower case, with single spaces.
 import { isRefusal, type Refusal } from "../refusal.ts";
 import type { Timing } from "../time/timing.ts";
 import { weekdays } from "../time/weekdays.ts";

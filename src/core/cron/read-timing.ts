@@ -1,4 +1,4 @@
-// The times of a schedule as people type them: always one meaning in one zone, or a refusal that names the place.
+// Parses a typed schedule into one unambiguous timing in one zone, or a refusal that names the mistake.
 
 import { isRefusal, type Refusal } from "../refusal.ts";
 import { nearest } from "../text/nearest.ts";
@@ -88,7 +88,7 @@ function spelled(zone: string): string | Refusal {
   return zone.includes("/") && known.toLowerCase() !== zone.toLowerCase() ? zone : known;
 }
 
-/** More than the fullest day has. */
+/** More starts than any one day has. */
 const startsChecked = 300;
 
 function whyNot({ cron, zone, backAtMinute, words }: Timing, now: number): Refusal | null {

@@ -1,4 +1,4 @@
-// The moments at which a schedule acts, also on the days when clocks change.
+// Computes when a schedule runs and undoes, including on the days when the clocks change.
 import type { Calendar } from "../policy/policy.ts";
 import type { Timing } from "../time/timing.ts";
 import { momentText, reachedAt, shownAt } from "../time/zone.ts";
@@ -20,7 +20,7 @@ export function nextTime({ cron, zone }: Timing, afterMs: number): number | null
   return null;
 }
 
-/** Finds the second coming of a time, which only clocks that have gone back show. */
+/** Finds the second occurrence of a time, after the clocks have gone back. */
 function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): number | null {
   const tomorrow = Math.floor(afterMs / minuteMs) * minuteMs + dayMs;
   const offset = shownAt(tomorrow, zone) - tomorrow;

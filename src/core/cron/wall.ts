@@ -1,4 +1,4 @@
-// Cron on a clock that never changes. A `wall` is a local time as if it were UTC, in ms.
+// Evaluates cron on wall-clock time, without daylight saving. A `wall` is a local time as if it were UTC, in ms.
 import { Cron } from "croner";
 
 export const minuteMs = 60_000;
@@ -13,7 +13,7 @@ export function wallsOf(cron: string): NextWall {
   return (wall) => pattern.nextRun(new Date(wall))?.getTime() ?? null;
 }
 
-/** When it is next so many minutes after a midnight, strictly after. */
+/** Returns the next wall time, strictly after `wall`, that is `minute` minutes past midnight. */
 export function minuteAfter(wall: number, minute: number): number {
   const today = Math.floor(wall / dayMs) * dayMs + minute * minuteMs;
   return today > wall ? today : today + dayMs;

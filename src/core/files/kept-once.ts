@@ -1,4 +1,4 @@
-// A file that whoever comes first makes, and everybody then reads: there whole or not at all.
+// Reads a file, or creates it atomically if it is missing, safely across processes.
 import {
   closeSync,
   fsyncSync,
@@ -19,8 +19,8 @@ export interface Kept {
 }
 
 /**
- * What the file says. Where it is missing it is made, with its folder (mode 0700); of processes that do so at once, all read
- * the one that was first. A process that is killed meanwhile leaves at most a draft beside it, which nobody reads.
+ * Returns the file's content. A missing file is created, with its folder (mode 0700). If processes race, all read the
+ * first one's file. A killed process leaves at most a draft file, which nobody reads.
  */
 export function keptOnce(file: string, { mode, make }: Kept): string {
   const there = read(file);
@@ -41,7 +41,10 @@ export function keptOnce(file: string, { mode, make }: Kept): string {
   return readFileSync(file, "utf8");
 }
 
-/** What file systems without hard links say, as shares of a network are: there the file is made in place by whoever is first. */
+/**
+ * The error codes of file systems without hard links, such as network shares. There the first process writes the file
+ * in place.
+ */
 const withoutLinks = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EMLINK"]);
 
 function read(file: string): string | null {
@@ -61,7 +64,7 @@ function writeFirst(file: string, { text, mode }: { readonly text: string; reado
   }
 }
 
-/** Of this process alone; the name of one that a killed process left is passed over. */
+/** Writes a draft that only this process uses. It skips the names of drafts that killed processes left. */
 function writeDraft(file: string, { text, mode }: { readonly text: string; readonly mode: number }): string {
   for (let number = 0; ; number += 1) {
     const draft = `${file}.${number}.draft`;

@@ -1,4 +1,4 @@
-// The keys of a data directory that a store cannot go on without: which are missing, what that costs, and who may have new ones made.
+// Detects missing keys in the data directory, explains the loss, and reads an operator's consent to new keys.
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { copiedLine } from "../text/written.ts";
@@ -7,7 +7,7 @@ import { copiedLine } from "../text/written.ts";
 export const keyNames = ["requests.key", "secret-tags.key", "audit.pem"] as const;
 export type KeyName = (typeof keyNames)[number];
 
-/** Of a store on which nothing was asked for yet: a first start that was cut short made no others. */
+/** The keys of a store that has no request yet. A first start that was interrupted made no others. */
 export const firstKeys: readonly KeyName[] = ["requests.key", "audit.pem"];
 
 export interface KeysOf {
@@ -17,7 +17,7 @@ export interface KeysOf {
   readonly isShared: boolean;
 }
 
-/** What a new one in its place costs. */
+/** The consequence of replacing each key. */
 const costs: Readonly<Record<KeyName, string>> = {
   "requests.key":
     "with a new one, requests, sign-ins and tokens that wait with secret values can't be read any more, and statements get new keys",
@@ -25,7 +25,7 @@ const costs: Readonly<Record<KeyName, string>> = {
   "audit.pem": "with a new one, nothing is changed until a person also accepts that another key signs the audit log",
 };
 
-/** Where whoever runs the machine decides that a store goes on with new keys. */
+/** The file in which an operator accepts that a store continues with new keys. */
 export const acceptKeysFile = (directory: string): string => join(directory, "accept-keys");
 
 export const acceptKeysLine = (names: readonly KeyName[]): string => `accept new ${names.join(" ")}`;
@@ -34,13 +34,13 @@ export function missingKeys(directory: string, among: readonly KeyName[]): reado
   return among.filter((name) => !existsSync(join(directory, "keys", name)));
 }
 
-/** What a person wrote into it; null where it is not there. Throws where that is no text. */
+/** Returns the content of the accept-keys file, or null if it is missing. Throws if it is not text. */
 function acceptance(directory: string): string | null {
   const file = acceptKeysFile(directory);
   return existsSync(file) ? copiedLine(readFileSync(file), file) : null;
 }
 
-/** The keys that a person accepted new ones of; none where the file is not there, or says anything else. */
+/** Returns the keys whose replacement a person accepted. Empty if the file is missing or says anything else. */
 export function acceptedKeys(directory: string): readonly KeyName[] {
   const [accept, fresh, ...named] = (acceptance(directory) ?? "").split(/[\s,]+/);
   if (accept !== "accept" || fresh !== "new") return [];
@@ -48,12 +48,15 @@ export function acceptedKeys(directory: string): readonly KeyName[] {
   return known.length === new Set(named).size ? known : [];
 }
 
-/** Once what was accepted is recorded: it counts for no later loss. */
+/** Call it once the acceptance is recorded, so that it does not count for a later loss. */
 export function useUpAcceptance(directory: string): void {
   renameSync(acceptKeysFile(directory), `${acceptKeysFile(directory)}.done`);
 }
 
-/** Of a store that was written with them. Throws with what is lost and what to do, unless a person accepted new ones. */
+/**
+ * For a store that was written with these keys. Throws with instructions if one is missing and no replacement was
+ * accepted.
+ */
 export function mustHaveKeys(of: KeysOf, among: readonly KeyName[]): void {
   const accepted = acceptedKeys(of.directory);
   const missing = missingKeys(of.directory, among);
@@ -78,7 +81,7 @@ export function putBackText(of: KeysOf, names: readonly KeyName[]): string {
   return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${cost}.${unfitText(of, names)}`;
 }
 
-/** Where something was accepted already, and not that. */
+/** Explains an accept-keys file that exists but does not cover these keys. Otherwise returns "". */
 export function unfitText({ directory }: KeysOf, names: readonly KeyName[]): string {
   const says = acceptance(directory);
   const accepted = acceptedKeys(directory);

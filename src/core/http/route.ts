@@ -1,4 +1,4 @@
-// A path that the process answers itself: a request as a value, the response as a value.
+// A minimal HTTP router whose routes take a request value and return a response value.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Log } from "../ports/log.ts";
@@ -31,7 +31,7 @@ export interface Route {
   readonly maxBodyBytes?: number;
   /** The answer to a larger body. Default: a plain 413. */
   readonly tooLarge?: WebResponse;
-  /** Asked before the body is read, so that a stranger's body takes no memory. */
+  /** Called before the body is read, so that an unauthorized body takes no memory. */
   readonly refuses?: (headers: WebRequest["headers"]) => WebResponse | null;
   /** Throws for faults only; then the answer is 500 and says nothing. */
   readonly answer: (request: WebRequest) => WebResponse | Promise<WebResponse>;
@@ -40,7 +40,7 @@ export interface Route {
 /** More than any form of ours holds. */
 const formBytes = 16_384;
 
-/** Answers what one of the routes answers, and is true; false leaves the request untouched for somebody else. */
+/** Returns true if a route handles the request. False leaves it untouched for another handler. */
 export type Answering = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 export function answering(routes: readonly Route[], log: Log): Answering {

@@ -1,4 +1,4 @@
-// Canonical JSON (RFC 8785) and its SHA-256: the one way anything here is hashed.
+// Computes canonical JSON (RFC 8785) and its SHA-256 digest. All digests are made this way.
 import { hash } from "node:crypto";
 import canonicalize from "canonicalize";
 import type { Json } from "./json.ts";
@@ -9,13 +9,13 @@ declare const digestBrand: unique symbol;
 export type Digest = string & { readonly [digestBrand]: true };
 
 /**
- * The RFC 8785 text of a value. Throws on whatever JSON cannot hold (undefined, Map, Date, NaN, BigInt, a lone surrogate):
- * the library lets some of them pass in silence, and what is hashed must be what is meant.
+ * Returns the RFC 8785 text of a value. Throws on anything that JSON can't hold (undefined, Map, Date, NaN, BigInt, a
+ * lone surrogate). The library silently accepts some of these, and would then hash another value.
  */
 export function canonicalJson(value: Json): string {
   const odd = oddIn(value);
   if (odd !== null) throw new Error(`not JSON at $${odd.path}: ${odd.type}`);
-  // RFC 8785 is what JSON.stringify writes, with sorted keys: what was read from canonical text is nearly always so already.
+  // RFC 8785 is JSON.stringify with sorted keys. Values parsed from canonical text are nearly always sorted already.
   if (isInOrder(value)) return JSON.stringify(value);
   const text = canonicalize(value);
   if (text === undefined) throw new Error("value has no canonical JSON");
@@ -36,7 +36,7 @@ export function shortDigest(digest: Digest): string {
 }
 
 interface Odd {
-  /** From the value down; put together on the way back, since nearly everything is JSON. */
+  /** The path from the root. It is built while unwinding, because nearly every value is valid. */
   readonly path: string;
   readonly type: string;
 }
@@ -65,7 +65,7 @@ function oddIn(value: unknown): Odd | null {
   return { path: "", type: typeof value };
 }
 
-/** Every map's keys as RFC 8785 sorts them, by UTF-16 code units, and every text one that it takes. */
+/** Whether all keys are in RFC 8785 order (by UTF-16 code units) and all strings are well-formed. */
 function isInOrder(value: Json): boolean {
   if (typeof value === "string") return value.isWellFormed();
   if (typeof value !== "object" || value === null) return true;

@@ -1,4 +1,4 @@
-// JSON values, as they are stored, hashed and sent.
+// JSON types, and helpers that read a value at a path safely.
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
 
@@ -48,7 +48,7 @@ export function mapAt(value: Json | undefined, ...path: readonly (string | numbe
   return isJsonObject(found) ? found : {};
 }
 
-/** The very same map where no value changes: copying a large one costs more than walking it. */
+/** Returns the same object if no value changes, because copying a large one costs more than walking it. */
 export function mapValues(map: JsonObject, change: (value: Json, key: string) => Json): JsonObject {
   const keys = Object.keys(map);
   const values = keys.map((key) => (map[key] === undefined ? undefined : change(map[key], key)));

@@ -1,4 +1,5 @@
-// The reader for all JSON from outside. It counts values and depth first: 15 MB of `{},` would take 1 GB once parsed.
+// Parses all JSON from outside, within limits on its values and depth.
+// It counts before it parses, because 15 MB of `{},` would take 1 GB once parsed.
 import type { Json } from "./json.ts";
 
 export interface JsonLimits {

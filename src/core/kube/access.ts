@@ -9,7 +9,7 @@ export interface Access {
   readonly name?: string;
 }
 
-/** What somebody is called in a cluster: a user name and groups, as its authorizer sees them. */
+/** A user name and groups, as the cluster's authorizer sees them. */
 export interface ClusterNames {
   readonly user: string;
   readonly groups: readonly string[];

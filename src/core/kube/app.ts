@@ -1,4 +1,4 @@
-// An app is what a GitOps controller deploys: an Argo CD Application, or a Flux Kustomization or HelmRelease.
+// Types for GitOps apps: Argo CD Applications, and Flux Kustomizations and HelmReleases.
 
 export const appKinds = {
   argo: { group: "argoproj.io", resource: "applications" },
@@ -11,7 +11,7 @@ export const appResources = Object.values(appKinds).map(({ group, resource }) =>
 /** Worst first. */
 export const appStates = ["failing", "out of sync", "unknown", "suspended", "syncing", "in sync"] as const;
 
-/** All that a list keeps of an app. */
+/** The fields of an app that lists keep. */
 export type AppRow = {
   readonly namespace: string;
   readonly name: string;
@@ -20,7 +20,7 @@ export type AppRow = {
   readonly revision: string;
 };
 
-/** Of one kind in one cluster. */
+/** The limit for one kind in one cluster. */
 export const mostApps = 10_000;
 
 /** What an app deploys. An empty kind and name stand for anything in the namespace. */

@@ -1,4 +1,4 @@
-// Which rights a call takes, as the API server's own authorization asks for them.
+// Derives the RBAC rights that a Kubernetes API call needs, as the API server's authorizer does.
 
 import type { Access } from "./access.ts";
 import type { Call } from "./kube.ts";
@@ -15,7 +15,7 @@ export function accessesOf(call: Pick<Call, "method" | "path" | "guard">): reado
   return creates ? [asked, { ...asked, verb: "create" }] : [asked];
 }
 
-/** What a GET of the path takes: one with a name gets, any other lists. */
+/** Returns the right that a GET needs: `get` for a path with a name, otherwise `list`. */
 export function accessOfRead(path: string): Access {
   const place = placeOf(path);
   return { verb: place.name === undefined ? "list" : "get", ...place };
@@ -31,7 +31,7 @@ function placeOf(path: string): Omit<Access, "verb"> {
   const rest = parts.slice(isCore ? 2 : 3);
   const isInNamespace = rest[0] === "namespaces" && rest.length > 2 && !/^(status|finalize)$/.test(rest[2] ?? "");
   const [resource = "", name, ...more] = isInNamespace ? rest.slice(2) : rest;
-  // The object that is a namespace is asked about within itself.
+  // A Namespace object is authorized within its own namespace.
   const namespace = isInNamespace || (resource === "namespaces" && group === "") ? (rest[1] ?? null) : null;
   const subresource = more.join("/");
   return {

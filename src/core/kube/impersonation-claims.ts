@@ -1,4 +1,4 @@
-// Which claims of a sign-in name people in clusters and other systems: those, and no others, a link keeps.
+// Lists the sign-in claims that identify people in clusters and other systems, which a link must store.
 import type { AccessTargetConfig } from "../config/access-targets.ts";
 import type { ImpersonationConfig } from "../config/config.ts";
 

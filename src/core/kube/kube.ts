@@ -1,4 +1,4 @@
-// Kubernetes words shared by all: kinds, references to objects, calls that change them.
+// Shared Kubernetes types and naming helpers: kinds, object references, API paths and write calls.
 
 import type { ClusterName } from "../ids.ts";
 import { type Json, type JsonObject, mapAt } from "../json/json.ts";
@@ -16,7 +16,7 @@ export interface Kind {
   readonly namespaced: boolean;
   readonly verbs: readonly string[];
   readonly subresources: readonly string[];
-  /** Another group has a kind of this name: what names the object says the group too. */
+  /** Another API group has a kind of the same name, so object names must include the group. */
   readonly namesakes?: true;
 }
 
@@ -76,14 +76,17 @@ export function apiVersionOf(kind: Pick<Kind, "group" | "version">): string {
 }
 
 /**
- * `cluster:namespace/kind/name`, the full form of the grammar, in lower-case kind words; `gateway.mesh.example` where another group
- * has a Gateway too. Kubernetes' own kinds go by their plain names, whatever is installed beside them: locks are held by these names.
+ * Returns `cluster:namespace/kind/name` with the kind in lower case, or `gateway.mesh.example` if another group has a
+ * Gateway too. Built-in kinds always keep their plain names, because locks are held under these names.
  */
 export function fullName(object: Locator): string {
   return nameWith(object, object.kind.namesakes === true && !isBuiltInGroup(object.kind.group));
 }
 
-/** As `fullName`, with the group of every kind that has namesakes, `service.v1` included: typed, it means this object alone. */
+/**
+ * Like `fullName`, but adds the group to every ambiguous kind, even `service.v1`. Typed in a command, it means only
+ * this object.
+ */
 export function typedName(object: Locator): string {
   return nameWith(object, object.kind.namesakes === true);
 }
@@ -94,7 +97,7 @@ function nameWith({ cluster, kind, namespace, name }: Locator, withGroup: boolea
   return `${cluster}:${place}${withGroup ? `${word}.${kind.group || kind.version}` : word}/${name}`;
 }
 
-/** As it stands in a sentence: `Deployment`, or `Gateway (mesh.example)` where another group has a Gateway too. */
+/** Returns the kind for a sentence: `Deployment`, or `Gateway (mesh.example)` if another group has a Gateway too. */
 export function kindTitle({ kind, group, version, namesakes }: Kind): string {
   return namesakes === true ? `${kind} (${group || version})` : kind;
 }
@@ -130,7 +133,10 @@ export function exactName(object: Locator): string {
   return `${object.cluster}:${place}${resourceName(object)}/${object.name}`;
 }
 
-/** `cronjobs.batch` → `cronjob.batch`, as rules name kinds. For resources that the source names: a cluster knows its own. */
+/**
+ * Converts `cronjobs.batch` to `cronjob.batch`, as rules name kinds. Only for resources named in the source: a cluster
+ * reports its own singulars.
+ */
 export function singularOf(resource: string): string {
   const [plural = "", ...group] = resource.split(".");
   const singular = plural.replace(/ies$/, "y").replace(/(?<=ss)es$|s$/, "");

@@ -1,4 +1,4 @@
-// Rights as Kubernetes' RBAC writes them down: rules, what they come to one by one, and which of them open streams.
+// Reads and compares Kubernetes RBAC rules, expands them to single rights, and finds those that open streams.
 import { isJsonObject, type Json, type JsonObject, listAt } from "../json/json.ts";
 import type { Access } from "./access.ts";
 
@@ -32,8 +32,8 @@ export function ruleJson(rule: RightsRule): JsonObject {
 }
 
 /**
- * Each verb on each resource by itself, as a SubjectAccessReview asks for it; a wildcard stays one, and is only had by who has
- * the wildcard. URLs that are no resources are left out.
+ * Expands rules to one verb on one resource each, as a SubjectAccessReview takes them. A wildcard stays a wildcard,
+ * which only its holder passes. Non-resource URLs are left out.
  */
 export function accessesOf(rules: readonly RightsRule[], namespace: string | null): readonly Access[] {
   const seen = new Map<string, Access>();
@@ -67,7 +67,7 @@ function accessOf(of: {
   };
 }
 
-/** What of these keeps a connection open that outlives the token and the binding it was opened with. */
+/** Subresources that keep a connection open after the token and the binding are gone. */
 const streams: readonly (readonly [group: string, resource: string])[] = [
   ["", "pods/exec"],
   ["", "pods/attach"],
@@ -91,7 +91,7 @@ export function streamsIn(rules: readonly RightsRule[]): readonly string[] {
     .map(([, resource]) => resource);
 }
 
-/** The same rules, whatever the order of their words. */
+/** Whether two lists of rules are the same, in any order. */
 export function sameRules(a: readonly RightsRule[], b: readonly RightsRule[]): boolean {
   return ordered(a) === ordered(b);
 }

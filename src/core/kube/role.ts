@@ -1,4 +1,4 @@
-// The group that an approved request adds to a person's own in clusters: the only one that write bindings name.
+// Names the cluster group that an approved request adds to a person. Write bindings name only these groups.
 
 /** Nobody's IdP may name such a group: only an approval gives it. */
 export const approvedPrefix = "countersign:approved:";

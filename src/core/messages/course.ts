@@ -1,9 +1,9 @@
-// Numbers over time as one short line of bars.
+// Draws a series of numbers as a short sparkline of bar characters.
 
 const bars = [..."▁▂▃▄▅▆▇█"];
 const barsMost = 12;
 
-/** A character for each part of the time: the highest in it, so that no peak is lost. */
+/** Each character shows the highest value of its interval, so that no peak is lost. */
 export function course(
   values: readonly number[],
   { low, high }: { readonly low: number; readonly high: number },

@@ -1,4 +1,4 @@
-// Every piece of text in a message through one function: how the gate and the visible escapes reach all of it.
+// Applies a function to every piece of text in a message, for redaction and visible escapes.
 import type { Message, Part, Piece, Span, Text } from "./message.ts";
 import type { Picture } from "./picture.ts";
 

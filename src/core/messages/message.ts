@@ -1,4 +1,4 @@
-// Messages to people, free of any surface's markup: Slack's blocks and the terminal's lines are rendered from them.
+// The markup-free message model, from which Slack blocks and terminal output are rendered.
 import type { CheckMemory } from "../records/check-memory.ts";
 import type { Picture } from "./picture.ts";
 
@@ -21,7 +21,7 @@ export interface Button {
   readonly action: ButtonAction;
   readonly label: string;
   readonly style?: "primary" | "danger";
-  /** Plain data for the route; never believed without the record. */
+  /** Plain data for the route. It is untrusted, and always checked against stored state. */
   readonly value: string;
 }
 
@@ -38,7 +38,7 @@ export type ButtonAction =
   | "ask-anyway"
   | "next-page";
 
-/** A part of a message that is no list of others. */
+/** Any part of a message except a list. */
 export type Piece =
   | { readonly kind: "heading"; readonly icon?: Icon; readonly text: string }
   | { readonly kind: "text"; readonly icon?: Icon; readonly text: Text }
@@ -57,7 +57,7 @@ export type Piece =
   | { readonly kind: "small"; readonly text: Text }
   | { readonly kind: "line" };
 
-/** Things one after the other, what matters most first. Rows that find no room are counted, never cut or moved to a file. */
+/** Rows in order of importance. Rows that don't fit are counted, never cut or moved to a file. */
 export interface List {
   readonly kind: "list";
   /** The parts of a row stay together. */
@@ -74,7 +74,7 @@ export interface Attachment {
   readonly name: string;
   readonly title: string;
   readonly text: string;
-  /** Drawn where files are sent; the text is what it shows, for surfaces without pictures. */
+  /** Drawn on surfaces that take files. The text describes it for surfaces without pictures. */
   readonly picture?: Picture;
 }
 
@@ -84,15 +84,15 @@ export interface Message {
   readonly parts: readonly Part[];
   /** Shown whole as files beside the message: what does not fit is attached, never cut. */
   readonly attachments: readonly Attachment[];
-  /** This channel is told the same, so whoever pressed a button there needs no answer of their own. */
+  /** A channel that gets the same message, so a person who pressed a button there needs no separate answer. */
   readonly repeats?: string | null;
-  /** Of a diagnosis, for an incident's summary. No surface shows it. */
+  /** The gist of a diagnosis, for an incident's summary. No surface shows it. */
   readonly gist?: {
     readonly cause: string | null;
     readonly since: number | null;
     readonly symptoms: readonly string[];
   };
-  /** Of a digest of checks. Dispatch stores it when it sends the message; surfaces ignore it. */
+  /** The memory of a digest of checks. Dispatch stores it when it sends the message; surfaces ignore it. */
   readonly remember?: CheckMemory;
 }
 

@@ -1,4 +1,4 @@
-// A plot as data; what draws it stands elsewhere. All of its text is plain text by anyone.
+// The data of a chart, independent of how it is drawn. All of its text is untrusted plain text.
 import type { Unit } from "../text/value-text.ts";
 
 export interface Picture {
@@ -9,12 +9,12 @@ export interface Picture {
   readonly untilMs: number;
   /** IANA zone of the reader. */
   readonly zone: string;
-  /** Of a plot with one value a month: a moment in each month, where its name and its dots stand. */
+  /** For a chart with one value a month: a time in each month, at which its label and dots are placed. */
   readonly months?: readonly number[];
   readonly series: readonly Line[];
-  /** What happened: deployments, approved changes. */
+  /** Events to mark, such as deployments and approved changes. */
   readonly moments: readonly { readonly atMs: number; readonly says: string }[];
-  /** What is not to be reached: a limit, an alert's threshold. */
+  /** Levels that should not be reached, such as a limit or an alert's threshold. */
   readonly bounds: readonly { readonly value: number; readonly says: string }[];
 }
 

@@ -1,4 +1,4 @@
-// Messages' text without any markup.
+// Renders a message's text as plain text, without markup.
 import type { Text } from "./message.ts";
 
 /** For fallbacks, files and the terminal. */

@@ -1,4 +1,4 @@
-// Great Expectations prints rows of the table in its result. A log that holds one is shown without it.
+// Removes Great Expectations results from logs, because they can contain rows of the validated table.
 import { withoutColours } from "../text/without-colours.ts";
 
 /** One of these follows every list of rows, so also the mere end of a log has one. In JSON, escaped JSON, or as Python prints it. */

@@ -1,4 +1,5 @@
-// Which API groups Kubernetes itself brings. Extensions may call themselves `….k8s.io` too, as the Gateway API does.
+// Tells Kubernetes' built-in API groups from extensions.
+// The suffix is not enough: extensions such as the Gateway API also end in `.k8s.io`.
 
 const names = [
   ...["admissionregistration", "apiextensions", "apiregistration", "authentication", "authorization", "certificates"],
@@ -12,7 +13,7 @@ export function isBuiltInGroup(group: string): boolean {
   return !group.includes(".") || groups.has(group) || isFigures(group);
 }
 
-/** `metrics.k8s.io` and its like serve figures under the names of the objects that they are about. */
+/** `metrics.k8s.io` and similar groups serve metrics under the names of the measured objects. */
 export function isFigures(group: string): boolean {
   return group.endsWith("metrics.k8s.io");
 }

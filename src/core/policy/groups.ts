@@ -1,4 +1,4 @@
-// Groups within groups: who is in one by being in another.
+// Resolves nested groups of the policy and finds cycles among them.
 import type { GroupName } from "../ids.ts";
 import type { GroupConfig } from "./policy.ts";
 
@@ -15,16 +15,16 @@ export function groupsAbove(groups: Groups, names: Iterable<GroupName>): readonl
   return groups.map(({ name }) => name).filter((name) => found.has(name));
 }
 
-/** This group and every group whose members it has. */
+/** Returns this group and every group nested in it. */
 export function groupsBelow(groups: Groups, name: GroupName): readonly GroupName[] {
   const found = new Set([name]);
-  // What is added while looking is looked at too.
+  // The loop also visits the entries that it adds.
   for (const each of found)
     for (const inner of groups.find((group) => group.name === each)?.groups ?? []) found.add(inner);
   return [...found];
 }
 
-/** For each group that holds itself, the way round: `["platform", "sre", "platform"]`; one per circle. */
+/** Returns one path for each cycle of groups, such as `["platform", "sre", "platform"]`. */
 export function circlesOf(groups: Groups): readonly (readonly GroupName[])[] {
   const told = new Set<GroupName>();
   const circles: GroupName[][] = [];

@@ -28,7 +28,10 @@ export interface Match {
   readonly groups: readonly GroupName[];
   readonly clusters: readonly string[];
   readonly environments: readonly string[];
-  /** Outside systems. What names none lets nothing in them but memberships, which are older than this word, and restricts everywhere. */
+  /**
+   * Outside systems. A rule that names none allows nothing in them except memberships, which predate this key. It still
+   * restricts everywhere.
+   */
   readonly system?: readonly string[];
   readonly namespaces: readonly string[];
   readonly kinds: readonly string[];
@@ -45,9 +48,11 @@ export interface Match {
   readonly subjects?: readonly string[];
   /** Whether an agent asks, or the client ids of those that match. */
   readonly agent?: boolean | readonly string[];
-  /** Least assurance of the asker. Only what lets asks for it: nobody escapes what restricts by not signing in. */
+  /**
+   * The requester's minimum assurance. Only allowing rules check it, so nobody escapes a restriction by not signing in.
+   */
   readonly assurance?: Assurance;
-  /** Schedules, on one of which the asker is now. */
+  /** The requester must be on call in one of these schedules. */
   readonly onCall?: readonly string[];
   /** Labels that must be absent. */
   readonly withoutLabels?: readonly string[];
@@ -64,7 +69,7 @@ export interface Match {
   readonly incident?: readonly Severity[];
   readonly ci?: CiCondition;
   readonly quality?: GateCondition;
-  /** About who gains access: the asker, where it is asked for nobody else. */
+  /** Conditions on the person who gains access. That is the requester, unless it is requested for somebody else. */
   readonly beneficiary?: PersonMatch;
 }
 

@@ -1,4 +1,4 @@
-// A test of a policy: what is asked, and what it must say.
+// Types for a policy test case: a simulated request and the expected decision.
 
 import type { Assurance } from "../person.ts";
 import type { Severity } from "../records/incident.ts";
@@ -10,14 +10,16 @@ export interface PolicyCase {
   readonly expect: Expectation;
 }
 
-/** What somebody might ask for, in people's words; dispatch makes of it what the bot itself would ask. */
+/**
+ * A simulated request, as people describe it. Dispatch turns it into the question that the bot would ask the policy.
+ */
 export interface Supposition extends Omit<Question, "verbKind" | "who" | "beneficiary" | "incidents"> {
   /** Absent: none is open. */
   readonly incident?: SupposedIncident;
   readonly who: SupposedPerson;
   /** The client id of the agent that asks for them. */
   readonly agent?: string;
-  /** Absent: whom the arguments name, such as those of a grant, or nobody else than who asks. */
+  /** Absent: the person whom the arguments name, as in a grant, or else the requester. */
   readonly beneficiary?: SupposedPerson;
 }
 
@@ -35,9 +37,9 @@ export interface SupposedIncident {
 export interface SupposedPerson {
   readonly userId?: string;
   readonly subject?: string;
-  /** Absent: those of the policy that list the member id. */
+  /** Absent: the policy's groups that list the member id. */
   readonly groups?: readonly string[];
-  /** Absent: as those who have signed in are known, where people do. */
+  /** Absent: that of a signed-in person, if sign-in is configured. */
   readonly assurance?: Assurance;
   readonly onCall?: readonly string[];
 }
@@ -51,7 +53,7 @@ export type Expectation =
       readonly kind: "approvals";
       /** In words, as `why` says them: "1 of platform and 1 of payments-leads". */
       readonly need?: string;
-      /** All of the rules that ask, in any order. */
+      /** All rules that require approvals, in any order. */
       readonly rules?: readonly string[];
       readonly stepUp?: boolean;
       readonly assurance?: Assurance;

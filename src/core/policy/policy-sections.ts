@@ -1,4 +1,4 @@
-// Which sections of the countersigned parts of the file differ, for people who are to read a change of them.
+// Compares the configuration sections that need approval, and picks those that need a restart.
 
 import { canonicalJson } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
@@ -6,7 +6,7 @@ import { at, listAt } from "../json/json.ts";
 import { pipelineSystem } from "../records/ci.ts";
 import { approvalService } from "../records/statement.ts";
 
-/** `["identity", "policy"]`: by name. */
+/** Returns the sorted names of the sections that differ, such as `["identity", "policy"]`. */
 export function differingSections(before: JsonObject, after: JsonObject): readonly string[] {
   const names = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...names].filter((name) => !isSame(before[name], after[name])).sort();
@@ -16,7 +16,7 @@ function isSame(a: JsonObject[string] | undefined, b: JsonObject[string] | undef
   return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b);
 }
 
-/** What the parts of the running bot are made of: once accepted, it starts anew with them by itself. */
+/** Returns the settings that the bot reads at start-up. It restarts by itself when a change to them is accepted. */
 export function startParts(source: JsonObject): JsonObject {
   const whole = Object.entries(source).filter(([name]) => name === "clusters" || name === "identity");
   // In Socket Mode the webhook may be the only reason to open a port.

@@ -1,4 +1,4 @@
-// The times that rules and freezes speak of.
+// Types for the weekly hours and calendars that rules and freezes use.
 
 /** Hours that return every week, in a zone. */
 export interface WeeklyWindow {

@@ -1,4 +1,4 @@
-// The policy's words: what a rule asks about a plan, and what a decision says.
+// Types for the policy: rules, their conditions, approval requirements and decisions.
 
 import type { GroupName } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -22,7 +22,7 @@ export type Need =
       readonly groups: readonly GroupName[];
       /** The votes must come from at least so many different ones of `groups`. Absent: 1. */
       readonly distinctGroups?: number;
-      /** How exactly these votes must be cast. Absent: as the requirement asks of all of them. */
+      /** The conditions under which these votes must be cast. Absent: those of the whole requirement. */
       readonly cast?: Casting;
     }
   | { readonly kind: "all"; readonly of: readonly Need[] }
@@ -32,7 +32,7 @@ export type Need =
   /** Each of these counted by itself: one person's vote counts for every one of them that it fits. */
   | { readonly kind: "each"; readonly of: readonly Need[] };
 
-/** What a vote must be besides whose it is. */
+/** The conditions on a vote besides who casts it. */
 export type Casting = Pick<Requirement, "assurance" | "stepUp" | "hours">;
 
 /** Fields that a rule may leave to the policy's `defaults`. */
@@ -43,7 +43,7 @@ export interface Requirement {
   readonly need: Need;
   /** One person may meet several rules that are needed together. Absent: each rule needs people of its own. */
   readonly onePersonMeets?: "several-rules";
-  /** Those that the rule says itself: what is left to the defaults does not tighten them. Absent: all. */
+  /** The fields that the rule sets explicitly. Values left to the defaults do not tighten them. Absent: all. */
   readonly said?: readonly Defaulted[];
   /** How many denials end the request. */
   readonly denyThreshold: number;
@@ -55,28 +55,31 @@ export interface Requirement {
   readonly startWithinMs: number;
   readonly reasonToAsk: ReasonRule;
   readonly reasonToApprove: ReasonRule;
-  /** Where else the card's existence is told. */
+  /** Further channels that are notified of the request. */
   readonly tell: readonly string[];
-  /** Who else is told: member ids of Slack, each by a direct message. */
+  /** Slack member ids of people who are notified by direct message. */
   readonly tellPeople?: readonly string[];
-  /** Everybody in these is told, each by a direct message. */
+  /** Groups whose members are all notified by direct message. */
   readonly tellGroups?: readonly GroupName[];
   /** Tickets that the reason to ask must name, each of them. */
   readonly tickets?: readonly TicketRule[];
-  /** Who of those that can is mentioned when it is asked; the others are only named. Absent: `on-call`. */
+  /** Which eligible approvers are mentioned. The others are only named. Absent: `on-call`. */
   readonly ping?: Ping;
-  /** When after the posting everybody who can is reminded, and when it is escalated. Absent: a third, and two thirds of its life. */
+  /**
+   * The delays after posting until all eligible approvers are reminded, and until escalation. Absent: one third and two
+   * thirds of the time until it expires.
+   */
   readonly rings?: readonly [remindAfterMs: number, escalateAfterMs: number];
-  /** Groups that are told when nobody has come. Absent: the approvals channel, without anybody mentioned. */
+  /** Groups that are notified if nobody has answered. Absent: the approvals channel, without mentions. */
   readonly escalateTo?: readonly GroupName[];
   /**
-   * Least assurance of those whose votes count. From `linked` on, groups known only by Slack's user groups do not count.
-   * Absent: any.
+   * The minimum assurance of voters. From `linked` on, groups known only from Slack user groups do not count. Absent:
+   * any.
    */
   readonly assurance?: Assurance;
   /** Each vote needs a fresh sign-in of its own. Absent: none. */
   readonly stepUp?: StepUp;
-  /** When approvals are taken: within each of these at once. Absent: at any time. */
+  /** When approvals are accepted. The time must be within every entry. Absent: at any time. */
   readonly hours?: readonly ApproverHours[];
 }
 
@@ -91,13 +94,13 @@ export interface StepUp {
   readonly acr: readonly string[];
   /** All of these in `amr`; empty asks for none. */
   readonly amr: readonly string[];
-  /** Set when rules that count together ask for an `acr` of lists that share none: no sign-in shows that. */
+  /** Set if combined rules require `acr` lists with no value in common, which no sign-in can meet. */
   readonly impossible?: true;
-  /** Asked of one voter alone: each suffices too, since the vote then counts for some of the rules. */
+  /** Alternatives for one voter. Each is enough too, because the vote then counts for some of the rules. */
   readonly otherwise?: readonly StepUp[];
 }
 
-/** Least first. */
+/** From the fewest mentions to the most. */
 export const pings = ["none", "on-call", "all"] as const;
 export type Ping = (typeof pings)[number];
 
@@ -160,7 +163,7 @@ export interface GroupConfig {
   readonly idpGroups?: readonly string[];
   /** Groups of the policy whose members are all members of this one too. Absent: none. */
   readonly groups?: readonly GroupName[];
-  /** The schedule that says who of them is on shift; absent where none does. */
+  /** The on-call schedule of this group, if it has one. */
   readonly onCall?: string;
   /** A name that another group had before; its members are that group's. */
   readonly isFormer?: true;
@@ -169,7 +172,7 @@ export interface GroupConfig {
 /** The policy as loaded; only `approvals` reads its insides. */
 export interface Policy {
   readonly digest: Digest;
-  /** What the bot's verbs say of themselves. It is outside the digest. */
+  /** The traits that the bot's verbs declare. They are outside the digest. */
   readonly verbs: TraitsByVerb;
   readonly rules: readonly Rule[];
   readonly freezes: readonly Freeze[];
@@ -201,7 +204,7 @@ export interface Rule {
   readonly limits?: Limits;
 }
 
-/** The most that a rule lets in one request, counted over the objects that it matches. */
+/** The limits of one request, counted over the objects that the rule matches. */
 export interface Limits {
   /** Pods that any one object asks for afterwards. */
   readonly replicas?: number;

@@ -1,4 +1,4 @@
-// What the policy is asked: who does what, and where.
+// Types for the question that the policy decides: who does what, and where.
 
 import type { Person } from "../person.ts";
 import type { CiResult, Commit } from "../records/ci.ts";
@@ -13,21 +13,21 @@ export interface Question {
   readonly verbKind: "read" | "change" | "own";
   readonly args: Readonly<Record<string, string>>;
   readonly who: Asker;
-  /** Who gains access by it; absent where nobody but the asker does. */
+  /** The person who gains access. Absent if nobody but the requester does. */
   readonly beneficiary?: Asker;
   /**
-   * One per object that the plan changes, or one per scope that a read looks at. Each must be let by some rule; what
-   * restricts one restricts the whole. Empty for verbs about the bot itself.
+   * One per object that the plan changes, or one per scope that a read covers. Some rule must allow each, and a
+   * restriction on one applies to the whole. Empty for verbs about the bot itself.
    */
   readonly places: readonly Place[];
   readonly risks: readonly RiskKind[];
   /** Those of `risks` that were not there before. Absent: all of them. */
   readonly newRisks?: readonly RiskKind[];
-  /** Those of `risks` that are known from the catalogue of kinds alone: they restrict, and let nothing. Absent: none. */
+  /** The subset of `risks` known only from the catalogue of kinds. They restrict, and never allow. Absent: none. */
   readonly cataloguedRisks?: readonly RiskKind[];
   readonly dryRun: boolean;
   readonly now: number;
-  /** As typed by the asker; absent where nobody was asked for one yet. */
+  /** As the requester typed it. Absent if nobody was asked for one yet. */
   readonly reason?: string | null;
   /** Of `breakglass`: the verb of the request that waits; absent where none is named. */
   readonly waiting?: string;
@@ -41,7 +41,7 @@ export interface Question {
   readonly intent?: string;
   /** Set by `approvals` on an implied question: the verb that implies it. */
   readonly impliedBy?: string;
-  /** Absent where nobody has looked: rules about incidents then restrict, and permit nothing. */
+  /** Absent if not looked up. Rules about incidents then restrict, and permit nothing. */
   readonly incidents?: IncidentFacts;
   readonly commit?: Commit;
   /** By `ciKey`. A missing result restricts, and permits nothing. */
@@ -50,7 +50,7 @@ export interface Question {
   readonly gates?: Readonly<Record<string, GateResult>>;
 }
 
-/** Whoever may `diff` the places of a question may see its plan. */
+/** Turns a question into a `diff` read. Anybody who may `diff` its places may see its plan. */
 export function asDiff(question: Question): Question {
   return { ...question, verb: "diff", typed: "diff", verbKind: "read", args: {}, risks: [], implied: [] };
 }
@@ -64,7 +64,7 @@ export interface StepQuestion
   > {
   /** Its name. */
   readonly step: string;
-  /** Of a schedule: when it first comes. Freezes are looked at only then. */
+  /** For a schedule: its first run time. Freezes are checked only for that time. */
   readonly at?: number;
 }
 
@@ -89,14 +89,14 @@ export interface Place {
   readonly namespace: string | null;
   /** An outside system, by its name; absent for what is in a cluster itself. */
   readonly system?: string;
-  /** The outside system that has kept what is looked at. It takes no rule to let people, but one that denies it holds. */
+  /** The outside system that stores what is read. No rule needs to allow it, but a rule that denies it applies. */
   readonly keptIn?: string;
   /** As kubectl prints it in `-o name`: `deployment.apps`, `configmap`. */
   readonly kind: string;
-  /** "" for a scope that a read looks at; what a scope leaves open ("" or null) may hold anything. */
+  /** "" for the scope of a read. A field that a scope leaves open ("" or null) may hold anything. */
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** false: nobody has read the object, so it may have any labels. Absent: they are known, but for a scope's. */
+  /** false: the object was not read, so it may have any labels. Absent: they are known, except for a scope. */
   readonly labelsKnown?: false;
   /** What a plan does to it; absent for reads. */
   readonly operation?: "create" | "update" | "delete";

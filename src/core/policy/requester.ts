@@ -8,11 +8,11 @@ export interface Asker {
   readonly assurance: Assurance;
   /** `issuer#sub` of the sign-in; absent or null for who is not linked. */
   readonly subject?: string | null;
-  /** Names of the schedules they are on shift of; absent where that is not known: what restricts then matches. */
+  /** The schedules for which they are on call. Absent if unknown: restricting rules then match. */
   readonly onCall?: readonly string[];
-  /** Schedules of which it is not known whether they are on shift of them, beside those of `onCall`. */
+  /** Schedules, besides those of `onCall`, for which it is unknown whether they are on call. */
   readonly unknownSchedules?: readonly string[];
-  /** Groups of which it is not known whether they are in: what lets does not match, what restricts does. */
+  /** Groups whose membership is unknown. Allowing rules don't match them, and restricting rules do. */
   readonly unknownGroups?: readonly GroupName[];
   /** Those of `groups` that are known too weakly for the top tiers. */
   readonly weakGroups?: readonly GroupName[];

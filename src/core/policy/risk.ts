@@ -1,4 +1,4 @@
-// Risk facts: what is dangerous about a plan, by stable kinds that policies and digests name.
+// Lists the kinds of risk that a plan can have. Policies and digests use these stable names.
 
 export const riskKinds = {
   // Pod Security Standards
@@ -33,7 +33,7 @@ export const riskKinds = {
   "bad-revision": "It goes to a revision that failed or was rolled back.",
   "large-change": "More than ten objects change.",
   "not-classified": "A custom resource of a kind that nobody has looked up: what its controller does is not known.",
-  // Who else has a word
+  // Other owners, and the bot's own settings
   "autoscaler-owns": "A HorizontalPodAutoscaler sets the replicas and will override.",
   "gitops-owns": "A GitOps controller owns the object and will revert the change.",
   "helm-owns": "Helm owns the object; the next upgrade undoes the change.",
@@ -52,14 +52,17 @@ export type RiskKind = keyof typeof riskKinds;
 
 export interface RiskFact {
   readonly kind: RiskKind;
-  /** high facts stand first on the card and are never what is cut. */
+  /** `high` facts come first on the card and are never cut. */
   readonly level: "high" | "medium" | "low";
   /** A sentence with the values in it; plain text. */
   readonly says: string;
   /** Full name of the object that it is about, or "". */
   readonly object: string;
-  /** So before this change, which only leaves it so. Absent: the change brings it, or nothing can be compared. */
+  /** The risk existed before this change. Absent: the change brings it, or nothing can be compared. */
   readonly isKnown?: boolean;
-  /** Known of a custom resource from the catalogue of kinds, which grows: such a fact only ever makes a decision stricter. */
+  /**
+   * Known about a custom resource from the catalogue of kinds. The catalogue grows, so such a fact can only make a
+   * decision stricter.
+   */
   readonly catalogued?: boolean;
 }

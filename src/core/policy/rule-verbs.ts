@@ -1,4 +1,5 @@
-// Systems that rules could name before they had verbs. Such a rule is about grants there, and must not open the verbs.
+// Keeps older rules about grants in a system (DataOS) from also allowing that system's verbs.
+// Rules could name these systems before they had verbs.
 
 const grantedFirst: readonly string[] = ["dataos"];
 
@@ -10,7 +11,10 @@ export function namesVerbsOf(system: string, verbs: readonly string[]): boolean 
   return verbsToName(system) === null || verbs.some((verb) => verb.startsWith(`${system} `));
 }
 
-/** The conditions that open it, as they stand in a rule; `verb` is named too where it is not the system's own, as `schedule`. */
+/**
+ * Formats the rule conditions that allow the system's verbs. `verb` is included if it is not the system's own, such as
+ * `schedule`.
+ */
 export function openingWords(system: string, verb = `${system} `): string {
   const verbs = verbsToName(system);
   const other = verb.startsWith(`${system} `) ? "" : `, ${verb}`;

@@ -1,8 +1,8 @@
-// Systems beside Kubernetes in which somebody can be made a member for a time: an IdP's groups, GitHub's teams, DataOS use cases.
+// The port to systems that grant temporary memberships: IdP groups, GitHub teams and DataOS use cases.
 import type { Person } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** What a person is called in such a system. */
+/** A person's identity in such a system. */
 export interface Member {
   /** As the system's own calls take it; never a display name or an address. */
   readonly id: string;
@@ -16,18 +16,22 @@ export interface AccessTargets {
 }
 
 /**
- * One system. `role` is what memberships are of there: a group's id, a team's slug, a use case. Every method refuses with
- * `target-unreachable` while the system does not answer, with `target-refuses` when it says no, and with `no-such-role` where it has
- * nothing of that name. What the configuration names no longer can still be observed and removed, so that it can end, and never added.
+ * One system. `role` is the system's own name: a group's id, a team's slug or a use case.
+ * Every method refuses with `target-unreachable` while the system does not answer, `target-refuses` if it says no, and
+ * `no-such-role` for an unknown name.
+ * A role that has left the configuration can still be observed and removed, so that its grants can end. It can never be
+ * added.
  */
 export interface AccessTarget {
-  /** As roles of the catalogue name it in `on`. */
+  /** The name that catalogue roles use in `on`. */
   readonly name: string;
   /** For people: "the IdP's groups". */
   readonly title: string;
-  /** Who the person is there, by what their sign-in said; refuses with `not-linked` while that is not known. Never guesses. */
+  /**
+   * Finds the person in the system by their sign-in. Refuses with `not-linked` while that is unknown. Never guesses.
+   */
   memberOf(person: Person): Promise<Member | Refusal>;
-  /** As of now, asked of the system itself and not of a cache: what is decided on before, and read back after. */
+  /** Reads the membership from the system itself, never from a cache. Used to plan and to read back. */
   observe(member: Member, role: string): Promise<Membership | Refusal>;
   /** Makes them a member; one who is one already stays one. Sent once: an `unknown` outcome is looked up by `observe`. */
   add(member: Member, role: string, deadlineMs: number): Promise<MembershipOutcome>;
@@ -35,15 +39,21 @@ export interface AccessTarget {
   remove(member: Member, role: string, deadlineMs: number): Promise<MembershipOutcome>;
 }
 
-/** As production opens it. */
+/** A target as production opens it, with a health check. */
 export interface OpenedTarget extends AccessTarget {
-  /** null when it answers, takes the credential, and has all that the configuration names of it. Changes nothing. */
+  /**
+   * Returns null if the system answers, accepts the credential and has everything that the configuration names. Changes
+   * nothing.
+   */
   examine(): Promise<Refusal | null>;
 }
 
 export interface Membership {
   readonly isMember: boolean;
-  /** Where a membership comes by another way too (a parent team, a rule), in a sentence: it cannot be ended here. "" otherwise. */
+  /**
+   * A sentence if the person is also a member another way (a parent team, a rule), which can't be ended here. Otherwise
+   * "".
+   */
   readonly otherwise: string;
 }
 

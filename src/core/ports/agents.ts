@@ -1,4 +1,5 @@
-// What the MCP server asks of dispatch. Nothing here approves or executes, and nothing throws: a fault is the refusal `internal`.
+// The port through which the MCP server calls dispatch for agents.
+// Nothing here approves or executes. Nothing throws: a fault becomes the refusal `internal`.
 
 import type { AgentScope } from "../config/agent-oauth.ts";
 import type { RequestId } from "../ids.ts";
@@ -9,7 +10,7 @@ import type { Agent } from "../records/agent.ts";
 import type { RequestState } from "../records/request.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** What a checked access token says. */
+/** The claims of a validated access token. */
 export interface Bearer {
   readonly subject: Subject;
   readonly client: string;
@@ -32,22 +33,25 @@ export interface Proposal {
   readonly key: string | null;
 }
 
-/** A request as its agent sees it. Every text but the ids may hold words of strangers. */
+/** A request as its agent sees it. Every text but the ids may be untrusted. */
 export interface PlanView {
   readonly id: RequestId;
   /** A plan that changed its meaning has a new version and digest, and needs new votes. */
   readonly version: number;
   readonly digest: Digest;
   readonly state: RequestState;
-  /** False also while the rest of its manifest is still to be asked for. */
+  /** Stays false while the rest of its manifest is still to be requested. */
   readonly isOver: boolean;
   /** It is done without having run. */
   readonly isAlreadyDone?: true;
-  /** What `done` means: all is read back; a manifest's first stage is; a call was only answered; a schedule is set. */
+  /**
+   * The meaning of `done`. `whole`: everything was read back. `first-part`: a manifest's first stage was. `answer`: a
+   * call was only answered. `schedule`: a schedule is set.
+   */
   readonly reach: "whole" | "first-part" | "answer" | "schedule";
   /** The request for the rest of its manifest, once that is stored. */
   readonly nextPlan: RequestId | null;
-  /** A key found it after its manifest was erased, so the proposal may have held another one. */
+  /** It was found by its key after its manifest was erased, so the new proposal may have held another manifest. */
   readonly isUncompared?: true;
   readonly title: string;
   /** What it waits for, how it ended, or what was read back. */
@@ -67,7 +71,7 @@ export interface PlanView {
   readonly createdAt: number;
   readonly expiresAt: number;
   readonly endedAt: number | null;
-  /** Of its card; null until that is posted. */
+  /** The link to its card. null until the card is posted. */
   readonly link: string | null;
 }
 

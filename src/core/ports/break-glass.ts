@@ -1,4 +1,4 @@
-// What the verbs of break-glass ask for: an offer to confirm, the use itself, and its review.
+// The port for the break-glass verbs: offer a confirmation, use break-glass and review the use.
 
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
@@ -9,11 +9,11 @@ import type { Refusal } from "../refusal.ts";
 
 export interface Offer {
   readonly request: Request;
-  /** What would run and what is skipped, from the record. */
+  /** What would run and what is skipped, built from the stored request. */
   readonly body: Message;
   /** What must be typed besides the request's id. */
   readonly target: string;
-  /** Bound to person, request, version and digest; for half an hour. */
+  /** Bound to the person, request, version and digest. Valid for half an hour. */
   readonly token: string;
 }
 
@@ -28,14 +28,16 @@ export interface Use {
 
 export interface Used {
   readonly request: Request;
-  /** Channels and groups of the policy that could not be told, since nobody finds them. */
+  /** The policy's channels and groups that could not be notified, because they were not found. */
   readonly untold: readonly string[];
 }
 
 export interface BreakGlasses {
-  /** Changes nothing. Refuses with the reason why this person can't open this request now. */
+  /** Changes nothing. Refuses with the reason if this person can't use break-glass on this request now. */
   offer(id: RequestId, by: Person): Promise<Offer | Refusal>;
-  /** Recorded, told and opened for review in one transaction, or nothing of it. Doing it twice refuses with `already-so`. */
+  /**
+   * Records the use, notifies people and opens the review in one transaction. A second use refuses with `already-so`.
+   */
   use(use: Use): Promise<Used | Refusal>;
   /** Adds a verdict to the oldest open review of the request; one per human. */
   review(id: RequestId, verdict: GivenVerdict): Promise<Review | Refusal>;

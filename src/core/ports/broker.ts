@@ -1,6 +1,7 @@
-// A message broker with streams and buckets, as NATS JetStream is one. Every call has a deadline, and fails with a BrokerFailure.
+// The port to a message broker with streams and buckets, such as NATS JetStream.
+// Every call has a deadline, and fails with a BrokerFailure.
 
-/** Where a broker is, and how it is entered. */
+/** A broker's address and credentials. */
 export interface BrokerAddress {
   /** `tls://HOST:PORT`, or `nats://HOST:PORT` in a private network. */
   readonly url: string;
@@ -15,7 +16,7 @@ export interface BrokerAddress {
 /** Connects to nothing before the first call. */
 export type OpenBroker = (address: BrokerAddress) => Broker;
 
-/** `unanswered`: it may have been done. After the others it surely was not. */
+/** After `unanswered` the call may have taken effect. After the other kinds it has not. */
 export type FailureKind = "unreachable" | "refused" | "nobody-listens" | "unanswered";
 
 /** Its message completes "it can't be asked: …", and holds no secret. */
@@ -61,7 +62,7 @@ export interface Broker {
   get(bucket: string, key: string): Promise<Entry | null>;
   /** Compare-and-set: false where the key is not at `after.revision`. 0 is the revision of a key that was never written. */
   set(bucket: string, key: string, after: Entry): Promise<boolean>;
-  /** Of all keys that begin with `prefix` and a dot. Never a part of them. */
+  /** Returns the values of all keys that begin with `prefix` and a dot, never a partial list. */
   values(bucket: string, prefix: string): Promise<readonly string[]>;
   /** Calls under way end first. A later call still works, and leaves no connection open. */
   close(): Promise<void>;

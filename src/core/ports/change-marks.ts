@@ -1,4 +1,4 @@
-// Marks of changes that ran, in an outside system that shows how things went over time.
+// The port that marks executed changes in an outside system's graphs over time.
 import type { RequestId } from "../ids.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -15,6 +15,6 @@ export interface RanChange {
 }
 
 export interface ChangeMarks {
-  /** null: the mark stands there, however often this was called. After a refusal it may, too: calling again finds out. */
+  /** Idempotent. Returns null once the mark exists. After a refusal it may exist too; calling again finds out. */
   mark(change: RanChange, signal: AbortSignal): Promise<Refusal | null>;
 }

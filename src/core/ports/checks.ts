@@ -1,4 +1,4 @@
-// What routine checks ask of the bot itself, on behalf of one reader.
+// The port through which routine checks query the bot itself, on behalf of one reader.
 
 import type { KubeObject, ObjectRef } from "../kube/kube.ts";
 import type { RiskFact } from "../policy/risk.ts";
@@ -7,7 +7,10 @@ import type { SystemPlace, Typed } from "../verbs/context.ts";
 import type { Target } from "../verbs/params.ts";
 
 export interface Checks {
-  /** Null where the policy would let the reader type this read about these places. Else a sentence that names no object. */
+  /**
+   * Returns null if the policy lets the reader run this read in these scopes. Otherwise a sentence that names no
+   * object.
+   */
   denies(verb: string, places: readonly (Target | SystemPlace)[], args?: Typed): string | null;
   /** The facts about pods and rights that a plan would show if it created the object. */
   risksOf(ref: ObjectRef, object: KubeObject): readonly RiskFact[];

@@ -1,4 +1,4 @@
-// Time, as handed in: nothing else reads a clock.
+// The port for reading the time and waiting. Nothing else reads a clock.
 
 export interface Clock {
   /** Milliseconds since the epoch. */
@@ -7,7 +7,7 @@ export interface Clock {
   wait(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** What a machine offers: a time of day, which may be set, and two that only ever go on. */
+/** A machine's clocks: the wall time, which can be set, and two that only move forward. */
 export interface MachineClock extends Clock {
   /** In ms, since some moment; stands still while the machine is suspended. */
   monotonic(): number;

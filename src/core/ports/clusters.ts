@@ -1,4 +1,4 @@
-// What the bot asks of Kubernetes clusters: finding, reading, previewing, writing, watching.
+// The port to Kubernetes clusters: find, read, dry-run, write and watch objects.
 
 import type { ClusterName } from "../ids.ts";
 import type { Json } from "../json/json.ts";
@@ -12,9 +12,9 @@ import type { OpenHelm } from "./helm.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
 
 /**
- * Under whose rights a call is made: the bot's own, or a person's by impersonation. `role` is what an approved request adds to
- * the person's groups, `countersign:approved:<role>`, for dry runs, writes and the watching
- * of their result; what is read for showing never carries it.
+ * Whose rights a call uses: the bot's own, or a person's by impersonation. An approved request adds `role` to the
+ * person's groups, as `countersign:approved:<role>`. It applies to dry runs, writes and watching their result, never to
+ * reads for display.
  */
 export type Caller =
   | { readonly kind: "bot" }
@@ -31,15 +31,15 @@ export interface Clusters {
   /** null when no such cluster is configured. */
   get(name: string): Cluster | null;
   /**
-   * The same clusters, in which everything is asked with this caller's rights, whoever's view it is taken from. Discovery,
-   * `identity` and the watch caches stay the bot's; what the caches answer is filtered by what the caller may list. A person
-   * whom a cluster's mapping gives no name is refused with `not-linked` at each call. Where a cluster has no mapping, all are
-   * the bot. Cheap: nothing is called.
+   * Returns the same clusters with this caller's rights, whichever view it is called on. Discovery, `identity` and the
+   * watch caches stay the bot's; cached answers are filtered by what the caller may list. Each call refuses with
+   * `not-linked` for a person whom the cluster's mapping can't name. In a cluster without a mapping, everybody acts as
+   * the bot. Cheap: it makes no call.
    */
   as(caller: Caller): Clusters;
 }
 
-/** What was typed as a target, taken apart; each part may be missing. */
+/** The parts of a typed target. Each may be missing. */
 export interface TargetWords {
   readonly namespace?: string;
   readonly kind?: string;
@@ -70,7 +70,9 @@ export interface Cluster {
 
   /** One object, fresh from the server; null when there is none. Secret values are replaced before they leave the adapter. */
   read(object: Locator): Promise<KubeObject | null | Refusal>;
-  /** What the certificate in a Secret says to everybody it is shown to; null when there is none. The key beside it is never looked at. */
+  /**
+   * Returns the public fields of the certificate in a Secret, or null if there is none. The private key is never read.
+   */
   certificateIn(secret: Locator): Promise<PublicCertificate | null | Refusal>;
   /** The documents of these kinds in the Secret of a Helm release, never Secrets; null when it holds no release. To compare, not to show. */
   helmManifestIn(secret: Locator, kinds: readonly string[]): Promise<string | null | Refusal>;
@@ -79,14 +81,14 @@ export interface Cluster {
   /** A subresource such as `scale`, fresh. */
   readSub(object: Locator, subresource: string): Promise<KubeObject | null | Refusal>;
   /**
-   * The same, or a subresource, with the caller's role: what guards an approved call, or finds out whether it landed, is read
-   * so. Nothing of it is for showing.
+   * Reads an object or subresource with the caller's role, to guard an approved call or to find out whether it landed.
+   * The result is never shown.
    */
   readToWrite(object: Locator, subresource?: string): Promise<KubeObject | null | Refusal>;
   list(query: ListQuery): Promise<KubeList | Refusal>;
   /**
-   * The same reads where an answer that is a second old will do: what somebody else has just read is not read again for a caller who may
-   * read it now, too. Never for what is planned or written: a caller with a role reads anew here as well.
+   * The same reads, for callers who accept an answer up to a second old. A recent read by somebody else is reused if
+   * this caller may read it too. Never for planning or writing: a caller with a role always reads fresh.
    */
   readonly shared: Pick<Cluster, "read" | "list" | "table" | "logs">;
   /** As kubectl prints it: the server's own Table. */
@@ -94,28 +96,38 @@ export interface Cluster {
   logs(query: LogQuery): Promise<LogText | Refusal>;
   /** Pods' or nodes' usage; refuses with `no-metrics` where the metrics API is missing. */
   usage(what: "pods" | "nodes", namespace: string | null): Promise<readonly Usage[] | Refusal>;
-  /** May the subject, with its role? By (Self)SubjectAccessReview, asked anew each time. A preview: the call itself decides. */
+  /**
+   * Checks whether the subject, with its role, has the access. Sends a (Self)SubjectAccessReview each time. It is only
+   * a preview: the real call decides.
+   */
   canI(subject: Caller, access: Access): Promise<Allowed | Refusal>;
   /**
-   * Whether the caller, with its role, may send the call, by review of every right that it takes; null when it may. The bot is
-   * not asked about: what it may not do, the dry run says.
+   * Reviews every right that the call needs, and returns null if the caller, with its role, may send it. The bot itself
+   * is not reviewed: the dry run shows what it may not do.
    */
   mayWrite(call: Call): Promise<Refusal | null>;
 
-  /** May whoever is called so in the cluster? By SubjectAccessReview; the bot's own rights never answer for somebody else. */
+  /**
+   * Checks by SubjectAccessReview whether this cluster user has the access. The bot's own rights never stand in for
+   * somebody else's.
+   */
   mayDo(subject: ClusterNames, access: Access): Promise<Allowed | Refusal>;
   /**
-   * A token of a service account that ends by itself and with the Secret that it is bound to (TokenRequest), with the caller's role.
-   * Each call makes another one; it goes to whom it is for and nowhere else: stored sealed only, never logged.
+   * Issues a service account token with the caller's role (TokenRequest). It expires by itself and with the Secret that
+   * it is bound to. Each call issues a new one. It goes only to its holder, is stored only encrypted, and is never
+   * logged.
    */
   tokenFor(wanted: TokenWanted): Promise<IssuedToken | Refusal>;
 
   /**
-   * What the caches know of workloads and pods, without waiting, and the caller may list; `null` while no cache is warm or not
-   * all of what may be listed is known (kept for at most 30 s): then ask `lookOver`.
+   * Returns the cached workloads and pods that the caller may list, without waiting. Returns null while no cache is
+   * warm or the caller's rights (cached for at most 30 s) are not all known. Then call `lookOver`.
    */
   overview(scope: OverviewScope): Overview | null;
-  /** The same, after asking what the caller may list; null while no cache is warm. Refused when it is nothing. */
+  /**
+   * Like `overview`, but first checks what the caller may list. null while no cache is warm. Refuses if the caller may
+   * list nothing.
+   */
   lookOver(scope: OverviewScope): Promise<Overview | null | Refusal>;
   /** From a watch that the first call starts. null while there is none, or the caller may not list them: then ask `list`. */
   watchedApps(kind: Kind, namespace: string | null): Promise<readonly AppRow[] | null>;
@@ -125,8 +137,8 @@ export interface Cluster {
   /** The call as server-side dry run (dryRun=All, fieldValidation=Strict): what would be stored, or why not. */
   preview(call: Call): Promise<KubeObject | null | Refusal>;
   /**
-   * The value as people may see it: whatever stands in the Secrets that this caller's view has read or sent until now is
-   * replaced by tags, and so are manifests that tools keep as copies. The very same value where there is nothing to hide.
+   * Redacts a value for people. Values of the Secrets that this caller's view has read or sent become tags, and so do
+   * copies of manifests that tools keep. Returns the same value if there is nothing to hide.
    */
   hide<T extends Json>(value: T): T;
   /**
@@ -134,19 +146,19 @@ export interface Cluster {
    * an `unknown` outcome means the call may or may not have landed, and only reading tells.
    */
   write(call: Call, options: WriteOptions): Promise<WriteOutcome>;
-  /** Once a call has landed and that is recorded: puts in order what its sending left on the object. Doing it twice is doing it once. */
+  /** Cleans up what sending left on the object, once the call has landed and that is recorded. Idempotent. */
   finish(call: Call, options: Pick<WriteOptions, "requestId" | "deadlineMs">): Promise<void>;
   /**
-   * With the caller's role, follows a goal from now until it is reached, has failed, or the signal aborts. Progress is told as it changes; a deleted
-   * and recreated object is never followed.
+   * Watches a goal with the caller's role until it is reached, it fails or the signal aborts. Reports progress as it
+   * changes. An object that was deleted and recreated is never watched.
    */
   follow(goal: FollowedGoal, signal: AbortSignal, progress: (step: Progress) => void): Promise<GoalOutcome>;
   /**
-   * Names this very cluster whatever address leads to it: the uid of its namespace kube-system. Asked for until it is known,
-   * then the same for as long as the process lives.
+   * Identifies the cluster whatever its address, by the uid of its kube-system namespace. Once known, it is cached for
+   * the life of the process.
    */
   identity(): Promise<string | Refusal>;
-  /** Raw GET on a path, for the few reads that have no method here (SubjectAccessReview is not one of them). */
+  /** Reports whether the API server is reachable, and its version. */
   health(): Promise<ClusterHealth>;
 }
 
@@ -176,7 +188,7 @@ export interface ListQuery {
   /** For Secrets: only `metadata` and `type`. With `certificates` also `certificate`, a `PublicCertificate` or null. */
   readonly outline?: "names" | "certificates";
   readonly limit: number;
-  /** `next` of the page before; the other words as they were for that. */
+  /** The previous page's `next`. The other fields must be the same as for that page. */
   readonly from?: string;
 }
 
@@ -207,7 +219,7 @@ export interface LogQuery {
   readonly sinceSeconds?: number;
   readonly tailLines: number;
   readonly limitBytes: number;
-  /** With the results of validations, which hold rows of tables. To judge, never to show or keep. */
+  /** Includes validation results, which hold table rows. Only for evaluation: never show or store them. */
   readonly withRows?: true;
 }
 
@@ -243,7 +255,7 @@ export interface IssuedToken {
   readonly token: string;
   /** As the server says it, in ms. */
   readonly expiresAt: number;
-  /** What a client needs besides: the address and, in PEM, the authority of its certificate (null: the usual ones). */
+  /** The server's address for a client and, below, its CA in PEM (null: the default CAs). */
   readonly server: string;
   readonly certificateAuthority: string | null;
   /** The name that its certificate has, where that is not the address's. */
@@ -267,7 +279,7 @@ export interface Overview {
   readonly nodes: { readonly ready: number; readonly total: number } | null;
   readonly workloads: readonly WorkloadRow[];
   readonly pods: PodCounts;
-  /** Pods that are not well, worst first. */
+  /** Unhealthy pods, worst first. */
   readonly troubled: readonly TroubledPod[];
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
@@ -314,7 +326,7 @@ export interface WriteOptions {
   readonly requestId: string;
   /** The call is abandoned after this. */
   readonly deadlineMs: number;
-  /** Asked again where something has to be sent before the call itself, right before that goes out. */
+  /** Checked again right before the call goes out, if something else had to be sent first. */
   readonly whyNotSend?: () => Promise<Refusal | "late" | null>;
 }
 
@@ -324,9 +336,9 @@ export type WriteOutcome =
   /** The guard failed: somebody wrote in between. Nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The server has no room for it now, or a disruption budget none for the eviction (then it `says` which), and did nothing. */
+  /** The server is overloaded, or a disruption budget blocks the eviction (`says` names it). Nothing was done. */
   | { readonly kind: "turned-away"; readonly afterMs: number; readonly says?: string }
-  /** `whyNotSend` had a reason; nothing was written. */
+  /** `checkBeforeSend` refused. Nothing was written. */
   | { readonly kind: "not-sent"; readonly why: Refusal | "late" }
   | { readonly kind: "unknown"; readonly says: string };
 
@@ -337,7 +349,7 @@ export interface Progress {
   readonly says: string;
   /** A broken pod that is replaced only once it is deleted. */
   readonly broken?: ObjectRef;
-  /** If nothing else is seen for so long, the result is "not confirmed", with these words. */
+  /** If nothing else is seen for this long, the result is "not confirmed", with this message. */
   readonly patience?: { readonly ms: number; readonly says: string };
 }
 

@@ -1,4 +1,4 @@
-// Lending one's own groups for a while, as the verbs do it.
+// The port through which verbs delegate a person's groups and take them back.
 
 import type { DelegationId, GroupName } from "../ids.ts";
 import type { Person } from "../person.ts";
@@ -18,8 +18,8 @@ export interface Delegations {
   /** Those that count now, soonest end first. */
   inForce(): Promise<readonly Delegation[]>;
   /**
-   * Recorded, and both are told. Refuses with `cannot-lend` for a group that the person is not in themselves, for too long a
-   * time and for lending to oneself, with `not-a-member` for somebody who is none, with `already-so` when the same is lent already.
+   * Records the delegation and notifies both people. Refuses with `cannot-lend` for a group that the person is not in,
+   * too long a time or themselves; with `not-a-member` for a non-member; and with `already-so` for a duplicate.
    */
   lend(lend: Lend): Promise<Delegation | Refusal>;
   /** By the delegator or the delegate. Refuses with `no-delegation` when it has ended, and with `not-yours` for anybody else. */

@@ -1,4 +1,5 @@
-// Changes in systems beside Kubernetes: what approved requests may make there, sent once and looked up when nobody heard the answer.
+// The port for approved changes in systems besides Kubernetes.
+// Each change is sent once, and looked up if the answer was lost.
 
 import type { TemporaryThing } from "../records/access.ts";
 import type { Change, EffectChange } from "../records/plan.ts";
@@ -12,17 +13,19 @@ export interface Effects {
 }
 
 export interface EffectSystem {
-  /** Names this very system, as a cluster's uid does: it is part of what is approved. Its address, as a rule. */
+  /** Identifies this system, as a uid does a cluster, and is part of what is approved. Usually its address. */
   readonly identity: string;
-  /** Which clusters it is about: rules and freezes of these, and of their environments, hold for its changes too. */
+  /**
+   * The clusters that it covers. Rules and freezes for these clusters and their environments apply to its changes too.
+   */
   readonly clusters: readonly string[];
   /** One change as it is to be made, or null where the system has no effect of that name. */
   open(change: EffectChange, key: EffectKey): Effect | null;
-  /** Of what approved requests made there, all that ends by itself, for `temp`. Absent: nothing does. */
+  /** Lists what approved requests created there and expires by itself, for `temp`. Absent: nothing expires. */
   temporary?(): Promise<readonly TemporaryThing[] | Refusal>;
 }
 
-/** What a system itself says of its changes; the rest stands in the configuration. */
+/** The members that a system implements itself. The rest comes from the configuration. */
 export type EffectsOf = Pick<EffectSystem, "open" | "temporary">;
 
 export const noEffects: Effects = { get: () => null };
@@ -32,10 +35,10 @@ export const httpCall = "call";
 
 export const isOnlyAnswered = (change: Change): boolean => change.kind === "effect" && change.effect === httpCall;
 
-/** The last sentence of such an end. */
+/** The last sentence of the result of such a call. */
 export const notReadBack = "What it changed was not read back.";
 
-/** `REQUEST-INDEX`: the same for as long as the request lives. It stands in what is made, so that `look` finds it there. */
+/** `REQUEST-INDEX`, stable for the life of the request. It is written into what is created, so that `look` finds it. */
 export type EffectKey = string;
 
 export interface AfterSending {
@@ -45,23 +48,32 @@ export interface AfterSending {
 }
 
 export interface Effect {
-  /** Asked of the system itself: before sending, after an unknown outcome, and to read back. */
+  /** Reads the state from the system itself: before sending, after an unknown outcome, and to read back. */
   look(): Promise<Look | Refusal>;
   /** Sent once for each recorded intent, at `now`; an `unknown` outcome is looked up by `look`. */
   send(deadlineMs: number, now: number): Promise<Sent>;
-  /** For what takes minutes: that it was begun and that it succeeded are two things. Absent: `look` says that it is so. */
+  /** Watches an effect that takes minutes, so that starting is not yet success. Absent: `look` confirms it. */
   follow?(signal: AbortSignal, progress: (step: Progress) => void, after: AfterSending): Promise<GoalOutcome>;
-  /** `never`: what was sent may still come, however long one looks, so that an unknown outcome is a person's to look at. */
+  /**
+   * Whether it may be sent again. With `never`, a lost call may still arrive at any time, so a person must check an
+   * unknown outcome.
+   */
   readonly again: "if-undone" | "never";
-  /** Whether a call of somebody else may still land on the same thing: then it is waited out before it is looked at. Absent: none. */
+  /**
+   * Whether somebody else's call may still land on the same thing. If so, the bot waits before it reads the state.
+   * Absent: never.
+   */
   isMoving?(): Promise<boolean>;
-  /** Of what lasts for a time: ends it early. `look` says `undone` while it is in force. Sending it again does no harm. */
+  /**
+   * Ends a temporary effect early. Its `look` says `undone` while the effect is in force. Sending it twice does no
+   * harm.
+   */
   readonly ending?: Pick<Effect, "look" | "send">;
 }
 
 /**
- * `undone`: as it was when it was approved. `done`: as it is to be. `stays`: so already by another way, and nothing is to be sent;
- * with words, why. `other`: neither, which nobody has approved.
+ * `undone`: as it was at approval. `done`: as planned. `stays`: already so by other means, so nothing is sent; the
+ * object form says why. `other`: a state that nobody approved.
  */
 export type Look = "undone" | "done" | "stays" | "other" | { readonly stays: string };
 

@@ -1,4 +1,4 @@
-// What verbs may ask about freezes: those that people set, and all of them with their times.
+// The port through which verbs list freezes, from the configuration and from chat, with their times.
 
 import type { Person } from "../person.ts";
 import type { FreezesSeen, SetFreeze } from "../records/freezes.ts";
@@ -13,9 +13,12 @@ export interface Freezes {
   set(): Promise<readonly SetFreeze[] | Refusal>;
   /** The window of a calendar of the policy that is in force at that moment, or the next one; refused by name. */
   calendar(name: string, now: number): CalendarWindow | Refusal;
-  /** Config and people together, in force first, then by their next beginning. Those that are over are left out. */
+  /**
+   * Lists the freezes from the configuration and from chat: those in force first, then by their next start. Ended ones
+   * are left out.
+   */
   overview(now: number): Promise<readonly FreezeTimes[] | Refusal>;
-  /** Those of them that stop something there for this person, while they are in force. */
+  /** Lists only the freezes that, while in force, block something for this person at this target. */
   overviewOf(now: number, there: FrozenThere): Promise<readonly FreezeTimes[] | Refusal>;
 }
 
@@ -38,7 +41,7 @@ export interface FreezeTimes {
   readonly ends: number | null;
   /** IANA zone that its times are written in; UTC where it has none of its own. */
   readonly zone: string;
-  /** Of a freeze on calendars, its windows one by one; empty for others. */
+  /** The individual windows of a calendar freeze. Empty for other freezes. */
   readonly windows: readonly { readonly from: number; readonly until: number }[];
   /** The verbs that it stops there; absent where nothing was asked about. */
   readonly stops?: readonly string[];

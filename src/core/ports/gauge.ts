@@ -1,4 +1,4 @@
-// The values of a query at one moment, for whoever holds them to bounds.
+// The port that reads a metric query's values at one time, for checks against thresholds.
 
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";

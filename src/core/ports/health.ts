@@ -1,6 +1,6 @@
-// How the bot's own parts are: what people who ask, a supervisor and an operator are all told from.
+// The port that reports the health of the bot's components to people, supervisors and operators.
 
-/** `cluster` parts carry the cluster's name; there is one of each other kind. */
+/** A `cluster` component carries the cluster's name. There is one of each other kind. */
 export type PartKind =
   | "store"
   | "jobs"
@@ -24,18 +24,18 @@ export interface PartHealth {
   readonly name: string;
   /** What people call it: `The store`, `Cluster production`. */
   readonly title: string;
-  /** Whether changes are refused because of it now; of a cluster, those of that cluster. */
+  /** Whether it blocks changes now. A cluster blocks only its own. */
   readonly stops: boolean;
-  /** null: it is well. Otherwise what is wrong and what it means, for people, without other people's text. */
+  /** null if it is healthy. Otherwise the problem and its effect, for people, without untrusted text. */
   readonly says: string | null;
-  /** It is only being read for the first time, after the bot's start; `says` tells it too. */
+  /** It is still loading for the first time after start-up. `says` mentions that too. */
   readonly isLoading?: true;
-  /** Since when it is as it is, in ms; the bot's start for what has not changed since. */
+  /** When it entered this state, in ms. The bot's start if it has not changed since. */
   readonly since: number;
 }
 
 export interface Health {
-  /** Every part that was looked at, as of the last look, a few seconds ago. Cheap: nothing is asked. */
+  /** Returns every checked component as of the last check, a few seconds ago. Cheap: it makes no call. */
   parts(): readonly PartHealth[];
 }
 

@@ -1,4 +1,5 @@
-// The Helm releases of one cluster, with the caller's rights. Only `render` and `run` need the `helm` program.
+// The port to the Helm releases of one cluster, with the caller's rights.
+// Only `render` and `run` need the `helm` program.
 
 import type { JsonObject } from "../json/json.ts";
 import type { KubeObject } from "../kube/kube.ts";
@@ -6,7 +7,7 @@ import type { NumberTypes, ReleaseChange, ReleaseName, SetValues } from "../reco
 import type { Refusal } from "../refusal.ts";
 import type { Manifests } from "./manifests.ts";
 
-/** What the metadata of a revision's Secret says. */
+/** The metadata of a revision's Secret. */
 export interface RevisionHead extends ReleaseName {
   readonly revision: number;
   readonly uid: string;
@@ -33,7 +34,10 @@ export interface ReleaseHook {
   readonly phase: string;
 }
 
-/** Secrets have tags for values. Pass objects and values through `show` and `showValues` before anybody sees them. */
+/**
+ * The values of Secrets are replaced by tags. Pass objects and values through `show` and `showValues` before anybody
+ * sees them.
+ */
 export interface ReleaseContent extends RevisionSummary {
   readonly objects: readonly KubeObject[];
   readonly hooks: readonly ReleaseHook[];
@@ -50,7 +54,7 @@ export interface RenderedRelease extends ReleaseContent {
 export interface HelmRun {
   readonly requestId: string;
   readonly requester: string;
-  /** Asked before the revision is stored and before each object is written. */
+  /** Checked before the revision is stored and before each object is written. */
   readonly whyNotSend: () => Promise<string | null>;
 }
 
@@ -71,8 +75,8 @@ export interface Helm {
    */
   render(head: RevisionHead, values: SetValues): Promise<RenderedRelease | Refusal>;
   /**
-   * Runs Helm to its end, with the caller's role. Gives its error without secrets, or null. Only `history` tells what was stored.
-   * A second rollback or upgrade for the same change writes nothing; a second test runs again.
+   * Runs Helm to completion with the caller's role, and returns its redacted error or null. Only `history` shows what
+   * was stored. A second rollback or upgrade for the same change writes nothing; a second test runs again.
    */
   run(change: ReleaseChange, run: HelmRun): Promise<string | null>;
 }

@@ -1,10 +1,10 @@
-// Signing in at an OpenID Provider: the company's IdP, and Slack itself. Two calls around one browser visit.
+// The port for signing in at an OpenID Provider (the company's IdP, or Slack): one call to begin, one to finish.
 import type { StepUp } from "../policy/policy.ts";
 import type { Refusal } from "../refusal.ts";
 
 /**
- * What one sign-in is bound to, made before the browser leaves and held on the server until it is back; each is used once.
- * `state` (RFC 6749 section 10.12), `nonce` (OpenID Connect Core 1.0 section 3.1.2.1), `codeVerifier` (RFC 7636).
+ * The single-use secrets of one sign-in, held on the server while the browser is at the provider: `state` (RFC 6749
+ * section 10.12), `nonce` (OpenID Connect Core 1.0 section 3.1.2.1) and `codeVerifier` (RFC 7636).
  */
 export interface SignInSecrets {
   readonly state: string;
@@ -13,19 +13,22 @@ export interface SignInSecrets {
 }
 
 export interface SignInDemands {
-  /** A fresh authentication: sent as `max_age`, `acr_values` and `claims`, and held against the ID token that comes back. */
+  /**
+   * Requires a fresh authentication. It is sent as `max_age`, `acr_values` and `claims`, and checked against the
+   * returned ID token.
+   */
   readonly stepUp?: StepUp;
   /** Spares the person typing their name again; never trusted. */
   readonly loginHint?: string;
 }
 
-/** What a checked ID token says; the token itself goes no further than the adapter. */
+/** The claims of a validated ID token. The token itself never leaves the adapter. */
 export interface Authentication {
   readonly issuer: string;
   readonly subject: string;
   /** `auth_time` in ms, where the provider tells; null where it does not. */
   readonly authenticatedAt: number | null;
-  /** How strong it was, as the demand names it where it is met: from `acr`, or from Entra ID's `acrs`. */
+  /** The authentication strength, from `acr` or Entra ID's `acrs`. If it meets the demand, it is the demanded value. */
   readonly acr: string | null;
   readonly amr: readonly string[];
   /** Only the claims that the configuration names, as text. */
@@ -39,13 +42,13 @@ export interface Authentication {
 }
 
 export interface IdentityProvider {
-  /** As the configuration names it; where tokens must come from. */
+  /** The configured issuer, from which tokens must come. */
   readonly issuer: string;
   /** For people: "Slack", "Example Corp sign-in". */
   readonly title: string;
   /**
-   * Where the browser goes. Refuses with `sign-in-unavailable` while the provider's discovery document cannot be had or names
-   * another issuer. Asked twice it gives two addresses that are equal.
+   * Returns the URL to send the browser to. Refuses with `sign-in-unavailable` while the provider's discovery document
+   * is unavailable or names another issuer. Two calls give equal URLs.
    */
   begin(secrets: SignInSecrets, redirectUri: string, demands: SignInDemands): Promise<URL | Refusal>;
   /**

@@ -1,4 +1,4 @@
-// Signing in, as verbs see it: a link to begin with, what is known of somebody, and the end of a link.
+// The port through which verbs start a sign-in, show a person's groups and end a link.
 import type { GroupName, RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
@@ -7,16 +7,16 @@ export interface Identity {
   /** For people: "Example Corp sign-in"; null where no sign-in is configured. */
   readonly provider: string | null;
   /**
-   * A link that proves who opens it, good for one browser and ten minutes; only for the person's own eyes. Recorded. Twice gives
-   * two links, each good. Refuses with `sign-in-off`.
+   * Creates a sign-in URL for one browser and ten minutes, which only the person may see. It is audited. Two calls give
+   * two valid URLs. Refuses with `sign-in-off`.
    */
   begin(person: Person): Promise<SignInOffer | Refusal>;
   /**
-   * A link to the page that shows the kubeconfig of a token grant to its holder, once; like `begin`'s. Refuses with `sign-in-off`,
-   * and for whoever could not fetch it now.
+   * Like `begin`, for the page that shows a token grant's kubeconfig to its holder once. Refuses with `sign-in-off`,
+   * and if the person could not fetch it now.
    */
   handOver(person: Person, grant: RequestId): Promise<SignInOffer | Refusal>;
-  /** Where each of the person's groups comes from, and what is too weak; without waiting. */
+  /** Returns where each of the person's groups comes from and which are weak, without waiting. */
   standing(person: Person): IdentityStanding;
   /** Ends the person's own link. Recorded; twice refuses with `not-linked`. */
   logOut(person: Person): Promise<EndedLink | Refusal>;
@@ -37,7 +37,7 @@ export interface EndedLink {
 
 export interface IdentityStanding {
   readonly groups: readonly GroupStanding[];
-  /** One sentence when what the provider said is too old, with what to type; null otherwise. */
+  /** A sentence with the command to type if the sign-in is outdated. Otherwise null. */
   readonly tooOld: string | null;
 }
 

@@ -1,4 +1,4 @@
-// Incidents as the store keeps them, and as verbs work with them.
+// The ports for incidents: reads and writes in the store, and the operations of the incident verbs.
 
 import type { RequestId } from "../ids.ts";
 import type { Incident, IncidentState, TimelineEntry, TimelineKind } from "../records/incident.ts";
@@ -19,12 +19,12 @@ export interface KnownAlert {
   readonly name: string;
   /** When it began or ended, or when a trusted one was last delivered. 0: not known. */
   readonly heardAt: number;
-  /** The Alertmanager that has listed it and the start of its process, with a space between. Empty: none has. */
+  /** The Alertmanager that listed it and the start time of its process, separated by a space. Empty if none has. */
   readonly listedBy: string;
 }
 
 export interface IncidentReads {
-  /** Those of the requests that are private, each with its incident. Pruned ones too. */
+  /** Maps those of the requests that are private, even pruned ones, to their incidents. */
   ofPrivate(requests: readonly string[]): Promise<ReadonlyMap<RequestId, string>>;
   get(id: string): Promise<Incident | null>;
   /** By its channel, or by a former one. */
@@ -38,7 +38,7 @@ export interface IncidentReads {
   ): Promise<readonly TimelineEntry[]>;
   /** Newest first. `owner` is a user id; null: anybody. */
   withOpenFollowUps(owner: string | null, limit: number): Promise<readonly Incident[]>;
-  /** Of all incidents. */
+  /** Returns the entries with this key from all incidents. */
   entries(key: string): Promise<readonly TimelineEntry[]>;
   /** The starts of these alerts that have not ended. */
   firing(fingerprints: readonly string[]): Promise<readonly KnownAlert[]>;
@@ -52,7 +52,7 @@ export interface IncidentReads {
 }
 
 export interface IncidentWrites {
-  /** Never that of an incident that was pruned. */
+  /** Never reuses the id of a pruned incident. */
   nextId(): Promise<string>;
   putPrivate(request: RequestId, incident: string): Promise<void>;
   put(incident: Incident): Promise<void>;

@@ -1,4 +1,4 @@
-// The ports that actions may need, by name.
+// Lists, by name, the ports that a verb can declare in `needs`.
 
 import type { PriceList } from "../config/prices.ts";
 import type { BreakGlasses } from "./break-glass.ts";

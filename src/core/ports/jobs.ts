@@ -1,18 +1,19 @@
-// Whoever runs what is due: one process on its own, or several that share a queue. The store's rows are the only truth.
+// The port to the job runner, for one process or several that share a queue.
+// The store's rows are the only source of truth.
 import type { Clock } from "./clock.ts";
 import type { Log } from "./log.ts";
 import type { Job, JobKind, Store } from "./store.ts";
 
 /**
- * Does the job; done when it resolves, unless it says when to come again. Throwing postpones it. It may run again after a
- * crash, so it must find out by itself what was already done. The signal aborts when the bot stops, and when the job was taken
- * over by another process because this one stood still for too long.
+ * Runs a job. It is done when the promise resolves, unless it returns `againAt`. Throwing postpones it. It may run
+ * again after a crash, so it must find out what was already done. The signal aborts when the bot stops, or when another
+ * process took the job over because this one stalled.
  */
 export type JobHandler = (job: Job, signal: AbortSignal) => Promise<undefined | { readonly againAt: number }>;
 
 export type JobHandlers = Readonly<Record<JobKind, JobHandler>>;
 
-/** How many jobs at once: of each concern in one process, and of executions on one cluster in all processes together. */
+/** Concurrency limits: for each kind of work in one process, and for executions on one cluster across all processes. */
 export interface JobLimits {
   readonly executions: number;
   readonly executionsPerCluster: number;
@@ -21,7 +22,7 @@ export interface JobLimits {
   readonly people: number;
 }
 
-/** Why a job that is due is not begun: another one is before it on the same target, or its cluster is busy. */
+/** Why a due job has not started: another job is ahead of it on the same target, or its cluster is busy. */
 export type Behind =
   | { readonly kind: "job"; readonly before: Job; readonly isUnderWay: boolean }
   | { readonly kind: "cluster"; readonly cluster: string; readonly underWay: number };
@@ -34,21 +35,21 @@ export interface JobsOptions {
   readonly limits: JobLimits;
   /** This process, among all that run jobs of this store. */
   readonly runner: string;
-  /** No other process can be running jobs of this store: what is in somebody's hands at the start is nobody's. */
+  /** No other process can be running this store's jobs, so any claim that exists at start-up is stale. */
   readonly isAlone: boolean;
-  /** Told what the first in line wait for, whenever that changes. */
+  /** Called whenever the reason changes for which a job at the head of a queue waits. */
   readonly waits?: (job: Job, behind: Behind) => Promise<void>;
 }
 
 export interface Jobs {
   /**
-   * These were put, or become due earlier, and are committed; none were, and time may have gone by. Cheap, and never wrong to
-   * call, nor needed: a sweep finds them.
+   * Wakes the runner after these jobs were committed or moved earlier. An empty list means that time may have passed.
+   * Cheap, always safe and never required: a sweep finds them too.
    */
   nudge(put: readonly Job[]): void;
-  /** What waits to be run by anybody, and what runs here. Throws the store's errors. */
+  /** Counts the jobs that wait for any process and those that run here. Throws the store's errors. */
   standing(): Promise<JobsStanding>;
-  /** Whether the queue does its work; without one, or while it is away, due jobs are found in the store. */
+  /** Returns the state of the queue. Without one, or while it is down, due jobs are found in the store. */
   queue(): QueueState;
   /** Takes nothing new, aborts the handlers' signal, and resolves when those under way have ended. */
   stop(): Promise<void>;
@@ -56,10 +57,10 @@ export interface Jobs {
 
 export interface JobsStanding {
   readonly all: number;
-  /** Due, and in nobody's hands. */
+  /** Due and not claimed. */
   readonly due: number;
   readonly running: number;
-  /** When the first of those became due that could be begun, or null. */
+  /** The oldest due time among the jobs that could start, or null. */
   readonly oldestDueAt: number | null;
 }
 

@@ -1,4 +1,4 @@
-// Lines of pods that a log system has kept: found by words, counted by the minute, and grouped by what they have in common.
+// The port that searches pod logs in a log system: matching lines, counts per minute and common patterns.
 import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -6,9 +6,9 @@ export const logLevels = ["error", "warn", "info"] as const;
 export type LogLevel = (typeof logLevels)[number];
 
 export interface Sought {
-  /** Words next to each other, in any case; "" is in every line. It is never read as a query. */
+  /** A phrase, matched case-insensitively. "" matches every line. It is never read as a query. */
   readonly text: string;
-  /** This one or a worse one. */
+  /** This level or a more severe one. */
   readonly level: LogLevel | null;
   /** null: all that the server keeps. An empty one is refused. */
   readonly namespace: string | null;
@@ -17,7 +17,7 @@ export interface Sought {
   /** A pattern of whole pod names, of `podsOf` in src/kubernetes/pod-names.ts; null: all. */
   readonly pods: string | null;
   readonly fromMs: number;
-  /** The first moment that is not looked at. */
+  /** The exclusive end of the time range. */
   readonly untilMs: number;
 }
 
@@ -35,21 +35,21 @@ export interface LogPattern {
   readonly text: string;
 }
 
-/** What a server gave, and why that may not be all of it. */
+/** A server's result, with warnings about why it may be incomplete. */
 export interface Kept<Of> {
   readonly found: Of;
   readonly warnings: readonly string[];
 }
 
 /**
- * Each refuses where the server does not answer, does not take the query, or has no field for what is sought. Each leaves out what
- * the server sends of another or an unknown namespace or cluster, and warns of that.
+ * Each method refuses if the server does not answer, rejects the query or lacks a field to search by. Each drops
+ * results from another or an unknown namespace or cluster, and warns of that.
  */
 export interface LogSearch {
   /** The newest first. */
   lines(sought: Sought, most: number): Promise<Kept<readonly LogLine[]> | Refusal>;
   /** How many lines there are in each minute since `fromMs`. */
   perMinute(sought: Sought): Promise<Kept<readonly number[]> | Refusal>;
-  /** The most frequent first; null where the server finds none by itself. */
+  /** The most frequent first. null if the server can't detect patterns itself. */
   patterns(sought: Sought, most: number): Promise<Kept<readonly LogPattern[]> | null | Refusal>;
 }

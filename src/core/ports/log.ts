@@ -1,4 +1,4 @@
-// The operator's log: four methods, constant messages, values as fields.
+// The port for the operator's log. Messages are constant, and values go into fields.
 
 export type LogFields = Readonly<Record<string, string | number | boolean | null | undefined | Error>>;
 

@@ -1,4 +1,4 @@
-// Reading manifests that people hand in, away from the main loop and within limits.
+// The port that parses submitted manifests, off the main event loop and within limits.
 
 import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
@@ -8,18 +8,18 @@ export interface ManifestDocument {
   readonly index: number;
   readonly line: number;
   readonly content: JsonObject;
-  /** Values that are not what was typed, the first fifty; absent where there are none. */
+  /** The first fifty values that YAML read differently from how they were typed. Absent if there are none. */
   readonly readAs?: readonly ReadAs[];
 }
 
-/** `0400`, which is 256. */
+/** A value that YAML reinterpreted: `0400`, for example, is 256. */
 export interface ReadAs {
   readonly field: string;
   readonly typed: string;
   readonly value: number | boolean;
 }
 
-/** `maps`: of an outside system, whose documents need no apiVersion, kind or metadata. By default `objects`. */
+/** `objects` is the default. `maps` is for an outside system, whose documents need no apiVersion, kind or metadata. */
 export type ReadWay = "objects" | "maps";
 
 export interface Manifests {

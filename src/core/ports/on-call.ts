@@ -1,11 +1,11 @@
-// Who is on shift: a schedule by its name, whatever keeps it.
+// The port that tells who is on call in a named schedule, whichever system provides it.
 import type { Refusal } from "../refusal.ts";
 
-/** One person's time on a schedule; what follows on at once is one shift. */
+/** One person's time on call. Back-to-back periods are one shift. */
 export interface Shift {
   /** Slack's member id; null for somebody whom the configuration does not map to one. */
   readonly userId: string | null;
-  /** As the schedule's keeper names them; for showing only. */
+  /** The schedule provider's name for them. For display only. */
   readonly label: string;
   /** First moment, in ms. */
   readonly from: number;
@@ -25,13 +25,13 @@ export interface OnCall {
   /** Names, in the configuration's order. */
   schedules(): readonly string[];
   /**
-   * Refuses with `no-such-schedule` for a name that is not configured, and with `schedule-unknown` when its keeper has not
-   * answered for longer than the schedule's maximum age: then nobody may be taken for on shift.
+   * Refuses with `no-such-schedule` for an unknown name. Refuses with `schedule-unknown` if the provider has not
+   * answered within the schedule's maximum age; then nobody counts as on call.
    */
   onShift(schedule: string, at: number): Promise<OnShift | Refusal>;
 }
 
-/** What keeps one schedule: a list in the configuration, a calendar, an on-call service. */
+/** The provider of one schedule: a rotation in the configuration, a calendar or an on-call service. */
 export interface ShiftSource {
   /**
    * Every shift that overlaps the time, in any order; its ends may be cut to it. Refuses with `schedule-unknown` when that

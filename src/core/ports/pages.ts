@@ -1,4 +1,4 @@
-// Pages of an outside system that show a place in a cluster over time, such as dashboards: links for people.
+// The port that builds links to an outside system's pages about a namespace or object, such as dashboards.
 
 export interface PagePlace {
   /** null: none was named. */
@@ -11,6 +11,6 @@ export interface PagePlace {
 }
 
 export interface Pages {
-  /** The address, from what the system said last: nobody waits for it. null: it has no page for it, or did not answer. */
+  /** Returns the URL from the system's last answer, without waiting. null if it has no such page or did not answer. */
   about(place: PagePlace): string | null;
 }

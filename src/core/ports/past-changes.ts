@@ -1,4 +1,4 @@
-// The changes that the bot has made to an object, as far as anybody may be told of them.
+// The port that lists the bot's past changes to an object, limited to what anybody may be shown.
 import type { Invocation, Plan } from "../records/plan.ts";
 import type { RequestState } from "../records/request.ts";
 

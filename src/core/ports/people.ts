@@ -1,10 +1,10 @@
-// Who is who: from Slack's directory now, from the IdP when linked.
+// The port that looks up people, group members and channels, in Slack's directory and in linked sign-ins.
 import type { GroupName, HumanId } from "../ids.ts";
 import type { Person, PersonRef } from "../person.ts";
 import type { Refusal } from "../refusal.ts";
 
 export interface Member extends PersonRef {
-  /** Only by what a sign-in said that is too old by now: it gives nothing. */
+  /** Only an outdated sign-in confirms the membership, so it gives no rights. */
   readonly isLapsed?: true;
   /** Other ids of the same human, as a person has them: what they did under one of these is theirs. */
   readonly alsoKnownAs?: readonly HumanId[];
@@ -22,11 +22,11 @@ export interface People {
    */
   members(group: GroupName): Promise<readonly Member[] | Refusal>;
   /**
-   * Those to whom somebody lent one of these groups for countersigning, with `lent` filled in; who can't be known now is left
-   * out. Absent where nothing can be lent.
+   * Returns the people to whom one of these groups is delegated, with `lent` filled in. People who can't be looked up
+   * now are left out. Absent if delegation is not possible.
    */
   lentTo?(groups: readonly GroupName[]): Promise<readonly Person[]>;
-  /** The next look at these people, and at who is in these groups, asks the directory instead of what is kept of a while ago. */
+  /** Drops these people and groups from the cache, so that the next lookup asks the directory. */
   forget?(userIds: readonly string[], groups: readonly GroupName[]): void;
   /** The id of a channel by its name or id; refuses when the bot sees none. Absent where channels are not looked up. */
   channelId?(nameOrId: string): Promise<string | Refusal>;

@@ -1,4 +1,4 @@
-// A CI system as dispatch uses it: results for the policy, and deployments that wait for approval.
+// The port to a CI system: workflow results for the policy, and deployments that wait for approval.
 import type { CiCondition, CiResult, Commit, TriggeredBy } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sent } from "./effects.ts";
@@ -19,7 +19,10 @@ export interface Gate {
   readonly adoptWithinMs: number;
   /** Checks a delivery's signature. null: the webhook is off. */
   readonly isSigned: ((body: string, signature: string) => boolean) | null;
-  /** Of one run, or of all. What can't be read is a refusal in the list, and hides nothing else. */
+  /**
+   * Lists the waiting deployments of one run or of all. One that can't be read is a refusal in the list, and hides no
+   * others.
+   */
   waiting(repository: string, run?: number): Promise<readonly (WaitingDeployment | Refusal)[]>;
   /** Sends nothing if this very deployment no longer waits. */
   reject(deployment: WaitingDeployment, why: string): Promise<Sent>;

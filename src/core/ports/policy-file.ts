@@ -1,4 +1,4 @@
-// The policy in force and the one that the configuration file offers, for the verbs that change it.
+// The port that reads the policy in force and the policy in the configuration file, for the policy verbs.
 import type { Digest } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
@@ -11,7 +11,7 @@ export interface PolicyText {
 }
 
 export interface PolicyInForce extends PolicyText {
-  /** When it came into force, in ms; null when that was before this was kept. */
+  /** When it came into force, in ms. null if that was before the bot stored this time. */
   readonly since: number | null;
 }
 

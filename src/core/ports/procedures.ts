@@ -1,10 +1,10 @@
-// Runbooks, their runs and schedules: what verbs ask of them, and what the store keeps.
+// The ports for runbooks, their runs and schedules: operations for verbs, and reads and writes in the store.
 
 import type { RequestId } from "../ids.ts";
 import type { Run, RunState, Schedule, StepResult } from "../records/run.ts";
 
 export interface RunWrites {
-  /** In place of what is stored: transactions run one at a time, so compare its revision in the same one. */
+  /** Replaces the stored run. Transactions run one at a time, so compare its revision in the same one. */
   put(run: Run): Promise<void>;
   /** Once for each position. */
   addResult(run: Run, result: StepResult): Promise<void>;

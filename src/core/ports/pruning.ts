@@ -1,4 +1,4 @@
-// What a store knows of pruning: which requests are old enough, what is left of one, and which prunings are not done.
+// The store's reads for retention: requests old enough to prune, their remains, and unfinished prunings.
 import type { RequestId } from "../ids.ts";
 import type { RequestState } from "../records/request.ts";
 
@@ -10,7 +10,7 @@ export interface PrunedRequest {
   readonly createdAt: number;
   readonly endedAt: number | null;
   readonly prunedAt: number;
-  /** The number of the record of its pruning. */
+  /** The sequence number of the audit record of its pruning. */
   readonly record: number;
   /** The file of the archive that holds its document, or null. */
   readonly archive: string | null;
@@ -28,7 +28,7 @@ export interface PrunedRequestReads {
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   /** Those of them that still have their document. */
   standing(ids: readonly RequestId[]): Promise<ReadonlySet<RequestId>>;
-  /** Requests that are over and that nothing alive holds, the oldest first. */
+  /** Returns ended requests that nothing active refers to, oldest first. */
   over(filter: {
     readonly createdBefore: number;
     /** Where to go on, or null. */
@@ -37,16 +37,16 @@ export interface PrunedRequestReads {
   }): Promise<readonly OldRequest[]>;
 }
 
-/** Rows of what is over and has no document, by kind. */
+/** Counts of other ended rows that can be pruned, by kind. */
 export interface Leftovers {
-  /** Ended links of accounts: they lose what the provider said of the person. That both are of one human stays. */
+  /** Ended account links. They lose the provider's data, but still show that both ids belong to one human. */
   readonly links: number;
   readonly delegations: number;
-  /** Of people who have nothing waiting. */
+  /** Digests of people for whom nothing waits. */
   readonly digests: number;
   /** Messages that were given up. */
   readonly unsent: number;
-  /** Where a message was posted; the card of a request is known as long as the request is. */
+  /** Records of where messages were posted. That of a request's card stays as long as the request. */
   readonly sent: number;
   /** Ended ones without open follow-ups, each with its timeline, reports and alerts. */
   readonly incidents: number;
@@ -66,6 +66,6 @@ export interface LeftoverReads {
 }
 
 export interface PruningReads {
-  /** The numbers of the records of prunings whose words are not all gone, the oldest first. */
+  /** Returns the audit sequence numbers of prunings whose content is not fully removed, oldest first. */
   unfinished(): Promise<readonly number[]>;
 }

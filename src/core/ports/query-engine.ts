@@ -1,4 +1,5 @@
-// A query engine whose workers run in a cluster, as the verbs on its size ask it. No query's text passes here.
+// The port that reads the load of a query engine such as Trino, for the verbs that resize it.
+// No query text passes through it.
 import type { Refusal } from "../refusal.ts";
 
 export const queryEngineSystem = "query-engine";
@@ -24,7 +25,7 @@ export interface QueryEngine {
   /** For people: "Trino". */
   readonly product: string;
   readonly workers: Workers;
-  /** A query that is queued for longer says that the cluster is too small. */
+  /** A longer wait in the queue means that the engine is too small. */
   readonly acceptableWaitMs: number;
   /** Answers or refuses within seconds. */
   load(): Promise<Load | Refusal>;

@@ -1,4 +1,4 @@
-// What changed in a cluster in the last day, as its watches saw it.
+// Types for the changes that the bot's watches saw in a cluster in the last day.
 
 /** How long changes are kept. */
 export const changesKeptMs = 24 * 60 * 60_000;
@@ -42,7 +42,7 @@ export interface RecentChange extends ChangedObject {
   /** The last time, in ms. */
   readonly at: number;
   readonly firstAt: number;
-  /** How often from `firstAt` to `at`: what is written again and again is one change. */
+  /** How often it happened from `firstAt` to `at`. Repeated writes count as one change. */
   readonly times: number;
   /** The field manager that the object names; null where it does not tell. */
   readonly by: string | null;
@@ -62,9 +62,9 @@ export interface ChangesQuery {
 export interface SeenChanges {
   /** The newest first. */
   readonly changes: readonly RecentChange[];
-  /** From when on every change was seen, in ms; null while the watches have not begun. */
+  /** Since when every change was seen, in ms. null until the watches have begun. */
   readonly gaplessSince: number | null;
-  /** Until when the cluster was heard, in ms; null before that. */
+  /** When the cluster last answered, in ms. null before its first answer. */
   readonly asOf: number | null;
   /** Changes up to then were dropped, since there were too many; null when none were. */
   readonly droppedUntil: number | null;

@@ -1,4 +1,4 @@
-// What verbs may ask about requests, policy and record.
+// The ports through which verbs query requests, the policy, the audit log and the catalogue of verbs.
 
 import type { RequestId } from "../ids.ts";
 import type { Text } from "../messages/message.ts";
@@ -18,7 +18,7 @@ export interface Requests {
   /** What is left of one whose document was pruned; null for any other. */
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   list(filter: RequestFilter): Promise<readonly Request[]>;
-  /** Who could still countersign it now, and what is missing; null when it needs nothing. */
+  /** Returns who could still approve it now, and which approvals are missing. */
   standing(request: Request): Promise<Standing | Refusal>;
   /** Takes the request back before it starts, or ends its watching. Recorded; doing it twice refuses with `request-over`. */
   cancel(id: RequestId, by: Person, reason: string | null): Promise<Request | Refusal>;
@@ -32,53 +32,65 @@ export interface Standing {
   readonly because: string;
 }
 
-/** Those whose own votes never count for a request. */
+/** The people whose own votes never count for a request. */
 export interface Concerned {
   readonly asker: Person;
-  /** The member id of whoever gains by it; null where that is the asker, or nobody. */
+  /** The beneficiary's member id. null if that is the requester, or nobody. */
   readonly gains: string | null;
 }
 
-/** A command that somebody wonders about, as far as they said it. */
+/** A command to simulate, as far as the person specified it. */
 export interface Wondered {
   readonly verb: string;
   readonly target: Target;
   readonly args: Readonly<Record<string, string>>;
-  /** Member id of who gains access by it; null where that is the asker, or nobody. */
+  /** The member id of the person who gains access. null if that is the requester, or nobody. */
   readonly gains: string | null;
   /** Of `breakglass`: the verb of the request that waits. */
   readonly waiting?: string;
 }
 
 export interface PolicyView {
-  /** What the policy would be asked if this person typed it; refuses where it can't be known who gains access. */
+  /**
+   * Builds the question that the policy would get if this person typed the command. Refuses if it can't be known who
+   * gains access.
+   */
   suppose(command: Wondered, person: Person, asking?: Asking): Promise<Question | Refusal>;
-  /** Freezes that people have set included; refuses with `freezes-unknown` when those of a change can't be known. */
+  /**
+   * Decides the question, including the freezes that people have set. Refuses a change with `freezes-unknown` if those
+   * can't be read.
+   */
   decide(question: Question): Promise<Decision | Refusal>;
   /** The decision's tree of reasons, a line each. */
   explain(decision: Decision): readonly string[];
-  /** "From 08:00 (Europe/Berlin) it would be allowed.", where only a window stands in between; null otherwise. */
+  /** Returns "From 08:00 (Europe/Berlin) it would be allowed." if only a time window blocks it. Otherwise null. */
   opens(question: Question): string | null;
   /**
-   * Whose approval a request of this person could get now, by name and in the policy's groups only: empty where anybody's would
-   * do, and where the directory is away. Those who would have to sign in first are left out.
+   * Lists who could approve this person's request now, from the policy's groups only. Empty if anybody could, or if the
+   * directory is unavailable. People who must sign in first are left out.
    */
   couldCountersign(requirement: Requirement, concerned: Concerned): Promise<Standing["eligible"]>;
-  /** The rules that could let this person use the verb at all, for help that lists only what one may do. */
+  /** Whether any rule could let this person use the verb, so that help lists only usable verbs. */
   mayEver(verb: string, verbKind: Question["verbKind"], person: Person): boolean;
 }
 
 export interface AuditView {
-  /** What people did, a sentence each; one request's whole story, where the words are its id alone. */
+  /** Returns what people did, one sentence each. A request id alone returns that request's whole history. */
   search(question: AuditQuestion): Promise<AuditAnswer>;
   /** Verifies the whole log and its checkpoints; a sentence and the counts. */
   verify(): Promise<{ readonly ok: boolean; readonly says: string; readonly records: number }>;
 }
 
 export interface AuditQuestion {
-  /** Names that a deed is about: all must match; event codes and request ids: any of each. Empty: everything. */
+  /**
+   * Search terms. All names must match, plus any one of the event codes and any one of the request ids. Empty matches
+   * everything.
+   */
   readonly words: string;
-  /** Those of the records that the asker may see. Others match no word and suggest none. Absent: all. */
+  /**
+   * Filters the records to those that the requester may see. The others match no term and give no suggestion. Absent:
+   * all.
+   */
   readonly shown?: (records: readonly AuditRecord[]) => Promise<readonly AuditRecord[]>;
   readonly since?: number;
   readonly until?: number;
@@ -87,12 +99,12 @@ export interface AuditQuestion {
 
 export type AuditAnswer =
   | {
-      /** A story goes from its beginning to its end; what was found begins with the newest. */
+      /** A `story` is in chronological order. `found` begins with the newest. */
       readonly kind: "story" | "found";
       readonly rows: readonly AuditRow[];
       /** There are more than `limit`. */
       readonly isMore: boolean;
-      /** Older records were not looked at: there were too many; null when all were. */
+      /** How far back the search went, if there were too many records. null if it covered all. */
       readonly lookedBackTo: number | null;
       /** Of several requests that were named: those that no record is about. */
       readonly without?: readonly RequestId[];
@@ -115,11 +127,11 @@ export interface VerbEntry {
   readonly name: string;
   /** What people type. */
   readonly word: string;
-  /** The title over it and its like. */
+  /** The title of its group of verbs. */
   readonly group: string;
   /** As an action's. */
   readonly system?: string;
-  /** Outside systems of which it asks whichever is configured. */
+  /** The outside systems that it can query, if configured. */
   readonly asks?: readonly string[];
   readonly kind: "read" | "change" | "own";
   readonly summary: string;

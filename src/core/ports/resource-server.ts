@@ -7,7 +7,10 @@ import type { Bearer } from "./agents.ts";
 export interface ResourceServer {
   /** The metadata. */
   readonly routes: Route[];
-  /** Who asks, or the whole answer: it has `status`. With `query`, a token in the address is refused even beside a good header. */
+  /**
+   * Returns the token's bearer, or an error response (it has `status`). With `query`, a token in the URL is refused
+   * even beside a good header.
+   */
   bearerOf(headers: ReadonlyMap<string, string>, query?: URLSearchParams): Promise<Bearer | WebResponse>;
   lacksScope(scope: AgentScope): WebResponse;
 }

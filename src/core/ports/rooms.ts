@@ -1,4 +1,4 @@
-// The channels of incidents: how the bot creates and furnishes them, and what it hears there.
+// The ports for incident channels in Slack: creating and setting them up, and receiving their events.
 import type { Refusal } from "../refusal.ts";
 
 /** Slack asks to wait, or did not answer. The same call can be made again. */
@@ -29,11 +29,13 @@ export interface Bookmark {
 }
 
 /**
- * Making a call twice has the effect of one, also after a lost answer or a restart. Each throws `TryLater`. A refusal is final, and
- * names the scope or the setting of the workspace that is missing.
+ * Every call is idempotent, even after a lost answer or a restart, and may throw `TryLater`. A refusal is final, and
+ * names the missing scope or workspace setting.
  */
 export interface Rooms {
-  /** A channel of that name and kind that the bot created after `since` is the wanted one. `taken`: another channel has the name. */
+  /**
+   * Reuses a channel of that name and kind that the bot created after `since`. `taken`: another channel has the name.
+   */
   create(wanted: {
     readonly name: string;
     readonly isPrivate: boolean;
@@ -41,7 +43,7 @@ export interface Rooms {
   }): Promise<{ readonly channelId: string } | "taken" | Refusal>;
   /** Plain text, cut to Slack's limit. */
   setTopic(channelId: string, topic: string): Promise<Refusal | null>;
-  /** Answers who could not be invited. The others are members. */
+  /** Returns the people who could not be invited. The others are members. */
   invite(channelId: string, userIds: readonly string[]): Promise<readonly string[] | Refusal>;
   pin(channelId: string, ts: string): Promise<Refusal | null>;
   bookmark(channelId: string, bookmarks: readonly Bookmark[]): Promise<Refusal | null>;
@@ -61,7 +63,7 @@ export interface Rooms {
 /** What somebody other than the bot did in a channel. Events come twice and out of order: `at` is Slack's time of the event, in ms. */
 export type ChatEvent = { readonly channelId: string; readonly at: number } & (
   | { readonly kind: "joined" | "left"; readonly userId: string }
-  /** With 📌. */
+  /** Somebody reacted with 📌. */
   | { readonly kind: "marked"; readonly userId: string; readonly ts: string }
   | { readonly kind: "edited"; readonly ts: string; readonly text: string }
   | { readonly kind: "deleted"; readonly ts: string }

@@ -1,4 +1,5 @@
-// What an outside system knows of a place in a cluster: alerts that fire, requests that fail. It helps to tell what is wrong there.
+// The port that reads alerts and symptoms for a cluster, namespace or workload from an outside system.
+// They help to diagnose what is wrong there.
 
 import type { ClusterScope } from "../config/cluster-scope.ts";
 import type { Picture } from "../messages/picture.ts";
@@ -24,7 +25,9 @@ export interface Signal {
   readonly since: number | null;
   /** The object that it names; null: the place as a whole. */
   readonly on: { readonly kind: string; readonly namespace: string; readonly name: string } | null;
-  /** `alert`: somebody was warned. `symptom`: what people who use it notice. `throttling`: a container waits at its CPU limit. */
+  /**
+   * `alert`: an alert fires. `symptom`: something that users notice. `throttling`: a container waits at its CPU limit.
+   */
   readonly kind: "alert" | "symptom" | "throttling";
   /** Of a symptom: requests are slow. */
   readonly isSlow?: true;
@@ -34,7 +37,7 @@ export interface Signal {
   readonly alert?: FiredAlert;
   /** Of an alert that can be silenced: the matchers, as `silence` takes them. */
   readonly matchers?: string;
-  /** What shows it over time. */
+  /** A chart of it over time. */
   readonly picture?: Picture;
 }
 
@@ -51,7 +54,7 @@ export interface Signals {
   about(place: SignalPlace): Promise<readonly Signal[] | Refusal>;
 }
 
-/** What an outside system says, and which one. */
+/** A signal from an outside system, with that system's name. */
 export interface Signalled extends Signal {
   readonly source: string;
 }

@@ -1,4 +1,4 @@
-// Where time goes, for whoever collects traces: work is done within spans that say what it is, and never what people typed.
+// The port for tracing spans. Spans describe the bot's work and never contain what people typed.
 import type { RequestId } from "../ids.ts";
 
 export type SpanName =
@@ -14,16 +14,16 @@ export type SpanName =
 
 export interface SpanOf {
   readonly name: SpanName;
-  /** What it belongs to, where that is known from the beginning: its trace is then the request's, in every process. */
+  /** The request, if it is known from the start. The span then joins that request's trace, in every process. */
   readonly request: RequestId | null;
-  /** Words and numbers of ours: verbs, clusters, kinds. */
+  /** Attributes that the bot itself defines, such as verbs, clusters and kinds. */
   readonly about?: Readonly<Record<string, string | number | boolean>>;
 }
 
 export interface Spans {
-  /** Does the work and passes on what comes of it, thrown or not. Never adds a fault of its own. */
+  /** Runs the work in a span and passes on its result or error. It never throws an error of its own. */
   within<T>(span: SpanOf, work: () => Promise<T>): Promise<T>;
 }
 
-/** Nobody collects. */
+/** For when tracing is off. */
 export const noSpans: Spans = { within: (_span, work) => work() };

@@ -1,4 +1,4 @@
-// What the approval service needs from outside dispatch: its callers, its keys, and the way to a callback.
+// The port for the approval service: its callers, signing, account lookups and callbacks.
 import type { JsonObject } from "../json/json.ts";
 import type { Subject } from "../person.ts";
 import type { Outcome } from "../records/statement.ts";
@@ -6,7 +6,7 @@ import type { Outcome } from "../records/statement.ts";
 export interface Caller {
   readonly name: string;
   readonly tokenEnv: string;
-  /** Empty: it may be about any. */
+  /** The clusters that its requests may concern. Empty: any. */
   readonly clusters: readonly string[];
   readonly requestsPerMinute: number;
   readonly maxOpen: number;
@@ -32,7 +32,7 @@ export interface Statements {
   accountOf(subject: Subject): string | null;
   /** Every Slack member id that the configuration gives this GitHub login. */
   accountsOfGithub(login: string): readonly string[];
-  /** Sent once. null: it was taken. Otherwise why not, without the address. */
+  /** Sends once. Returns null if it was accepted, otherwise the reason, without the URL. */
   callBack(
     caller: Caller,
     sent: { readonly url: string; readonly jws: string },

@@ -1,4 +1,4 @@
-// The one truth: requests, audit log, outbox, jobs, locks and settings, changed in durable transactions.
+// The port to the database: requests, audit log, outbox, jobs, locks and settings, in durable transactions.
 
 import type { DelegationId, HumanId, RequestId } from "../ids.ts";
 import type { Json } from "../json/json.ts";
@@ -27,7 +27,7 @@ import type { Again, Claim, Job, JobReads } from "./stored-jobs.ts";
  */
 export interface Store {
   transact<T>(work: (tx: Tx) => Promise<T>): Promise<T>;
-  /** No other process can have it open: whatever another runner held is held by nobody any more. */
+  /** No other process can have it open, so anything that another runner held is stale. */
   readonly exclusive: boolean;
   /** Reads outside a transaction; each sees the last commit. */
   readonly requests: RequestReads;
@@ -50,11 +50,11 @@ export interface Store {
   readonly signIns: SignInReads;
   readonly delegations: DelegationReads;
   readonly digests: DigestReads;
-  /** Moves with every change of what processes keep copies of, whichever process made it. */
+  /** Returns counters that move whenever any process changes data that processes cache. */
   changes(): Promise<Changes>;
   /**
-   * What was pruned is read in none of the database's files any more when it resolves, as far as that is the process's to say: a
-   * server overwrites what it freed in its own time. Throws when it could not be done now.
+   * Erases pruned data from the database's files, as far as this process can: a database server overwrites freed space
+   * in its own time. Throws if it could not be done now.
    */
   overwrite(): Promise<void>;
   close(): Promise<void>;
@@ -65,44 +65,47 @@ export interface Tx {
     insert(request: Request): Promise<void>;
     /** Compare-and-set on `revision`: stores `next` (whose revision is one more) and is true, or changes nothing and is false. */
     replace(next: Request, expectedRevision: number): Promise<boolean>;
-    /** Leaves that of it, and takes its ended grant and its finished reviews along. Doing it twice does no more. */
+    /** Replaces the request with this remainder, and deletes its ended grant and finished reviews. Idempotent. */
     prune(left: PrunedRequest): Promise<void>;
   };
   readonly audit: {
     /** Adds sequence, time, chain and leaf; several in one transaction keep their order. */
     append(event: AuditEvent): Promise<AuditRecord>;
-    /** Puts these lines in the place of the records' own, and forgets what the records were found by. Doing it twice does no more. */
+    /** Replaces the records' lines with these, and removes their search keys. Idempotent. */
     prune(lines: readonly StoredLine[]): Promise<void>;
   };
   readonly prunings: {
-    /** With its record, in one transaction: from then on its words are to go. */
+    /** Call it in the same transaction as the pruning's audit record. From then on the content must be removed. */
     begin(seq: number): Promise<void>;
     end(seq: number, at: number): Promise<void>;
   };
   readonly leftovers: {
-    /** At most so many of each kind that were over before then; how many there were, 0 when none is left. */
+    /** Prunes up to `limit` rows of each kind that ended before that time. Returns their number, 0 if none is left. */
     prune(before: number, limit: number): Promise<number>;
   };
   readonly outbox: {
     put(message: OutboxMessage): Promise<void>;
-    /** After a restore Slack shows newer cards than the store knows: those of requests that wait for votes are to be posted anew. */
+    /**
+     * Makes the cards of pending requests be posted again. After a restore, Slack shows newer cards than the store
+     * knows.
+     */
     forgetCards(): Promise<void>;
   };
   readonly jobs: JobReads & {
     /** The same id twice is one job; a later `dueAt` does not move an earlier one, and nothing changes its place in line. */
     put(job: Job): Promise<void>;
     /**
-     * Compare-and-set: of these the ones that are due and in nobody else's hands are the claimant's until then. Which ones it got is
-     * asked by `claimed` after the commit: so claims are written together with whatever else is written just then.
+     * Compare-and-set: claims those of the jobs that are due and not claimed by another runner. Ask `claimed` after the
+     * commit for the result. This lets claims share a transaction with other writes.
      */
     claim(ids: readonly string[], claim: Claim & { readonly now: number }): Promise<void>;
-    /** Those of them that are still the claimant's are theirs until then, and their ids are answered. */
+    /** Extends the claims that the claimant still holds, and returns their ids. */
     renew(ids: readonly string[], claim: Claim): Promise<readonly string[]>;
-    /** Done. Nothing happens to those that are somebody else's by now. */
+    /** Marks the jobs as done, except those that another runner has claimed since. */
     end(ids: readonly string[], by: string): Promise<void>;
-    /** In line again at that time, in nobody's hands; nothing happens when it is somebody else's by now. */
+    /** Releases the job and makes it due again at that time, unless another runner has claimed it since. */
     postpone(id: string, by: string, again: Again): Promise<void>;
-    /** Takes every job out of every hand: right only when nobody else can be alive. */
+    /** Releases all claims. Safe only if no other process can be running. */
     release(): Promise<void>;
   };
   readonly seen: {
@@ -137,7 +140,7 @@ export interface Tx {
     replace(next: AccountLink, expectedRevision: number): Promise<boolean>;
   };
   readonly signIns: SignInReads & {
-    /** Those that ended an hour ago and longer are removed with it. */
+    /** Also removes the sign-ins that ended at least an hour ago. */
     insert(signIn: SignIn): Promise<void>;
     /** Compare-and-set on `revision`, as for requests. */
     replace(next: SignIn, expectedRevision: number): Promise<boolean>;
@@ -153,9 +156,9 @@ export interface Tx {
     put(next: Digested): Promise<boolean>;
   };
   readonly leases: {
-    /** True when this process holds it until then; taking again what one holds prolongs it. */
+    /** True if this process holds the lease until then. Taking a lease again extends it. */
     take(name: LeaseName, until: number): Promise<boolean>;
-    /** What somebody else holds stays theirs. */
+    /** Does nothing if another process holds it. */
     free(name: LeaseName): Promise<void>;
   };
   readonly locks: {
@@ -168,13 +171,13 @@ export interface Tx {
   };
 }
 
-/** How often links of accounts, and settings, were changed. */
+/** Counters of the changes to account links and to settings. */
 export interface Changes {
   readonly links: number;
   readonly settings: number;
 }
 
-/** Offices that one process holds at a time. */
+/** Leases that one process holds at a time. */
 export type LeaseName = "outbox" | `socket-${1 | 2 | 3 | 4 | 5}`;
 
 export interface ReviewReads {
@@ -218,8 +221,8 @@ export interface RequestReads extends PrunedRequestReads {
   list(filter: RequestFilter): Promise<readonly Request[]>;
   count(filter: Omit<RequestFilter, "limit">): Promise<number>;
   /**
-   * Requests that are not over and where no message is known to have been sent: cards that wait to be posted, and those that were
-   * and nobody recorded. The oldest first, from where the last page ended.
+   * Returns open requests whose card is not known to be sent: it waits to be posted, or was posted without being
+   * recorded. Oldest first, after the given cursor.
    */
   unplaced(of: {
     readonly after: Pick<Request, "createdAt" | "id"> | null;
@@ -247,16 +250,16 @@ export interface GrantReads {
   list(filter: GrantFilter): Promise<readonly Grant[]>;
 }
 
-/** Of tokens that were made and wait to be handed over, what may be known without opening them. */
+/** Reads about tokens that wait to be handed over, without decrypting them. */
 export interface GrantTokenReads {
   /** When the token that was made for this request ends; null when none waits. */
   expiresAt(request: RequestId): Promise<number | null>;
 }
 
 export interface GrantTokenWrites {
-  /** Sealed under a key outside of the database. One for each request: the newest stays. */
+  /** Stores the token encrypted, under a key outside the database. Only the newest of a request is kept. */
   put(request: RequestId, issued: IssuedToken): Promise<void>;
-  /** Opens and erases it; null when none waits, or it does not open with the key. */
+  /** Decrypts and erases the token. null if none waits, or if the key can't decrypt it. */
   take(request: RequestId): Promise<IssuedToken | null>;
   erase(request: RequestId): Promise<void>;
 }
@@ -268,7 +271,7 @@ export interface GrantFilter {
 }
 
 export interface AuditReads {
-  /** Whole records: those whose words were pruned match nothing any more. */
+  /** Returns only whole records. Pruned ones match nothing. */
   list(filter: AuditFilter): Promise<readonly AuditRecord[]>;
   /** The log as it is stored, pruned records too: the records' own lines, in order. */
   lines(after: { readonly afterSeq: number; readonly limit: number }): Promise<readonly StoredLine[]>;
@@ -284,74 +287,75 @@ export interface StoredLine {
 export type OutboxClaim = "refused" | "claimed" | "taken-over";
 
 export interface SentHow {
-  /** Of a living message, what was put meanwhile may be sent from now on. */
+  /** For a living message: updates that were queued meanwhile may now be sent. */
   readonly living: boolean;
-  /** It stands where no message of its key stood before. */
+  /** It was posted where no message of its key was before. */
   readonly isNew: boolean;
   /**
-   * While an earlier sending of a living message may still arrive (until `at`), its row stays, or the newer one that took its
-   * place, to be sent once more then.
+   * An earlier attempt at a living message may still arrive until `at`. Its row, or the newer one that replaced it,
+   * stays to be sent again then.
    */
   readonly again?: { readonly row: number; readonly at: number };
 }
 
 export interface OutboxReads {
   /**
-   * What may be sent now, oldest first: of each channel at most so many, however long its line is. That one thing at a time is sent
-   * to a channel is the caller's matter, who can leave out channels that nothing can be sent to yet.
+   * Returns the rows that may be sent now, oldest first, at most `perChannel` for each channel. The caller must send
+   * one at a time per channel, and can leave out channels that are not ready.
    */
   due(now: number, perChannel: number, leftOut?: readonly string[]): Promise<readonly OutboxRow[]>;
   sent(key: string): Promise<SentMessage | null>;
   /** Of a message that was not sent; null where there is no row of that key. */
   unsent(key: string): Promise<"waiting" | "dropped" | null>;
-  /** The key of a message by where it stands. */
+  /** Finds a message's key by its channel and timestamp. */
   keyOf(channelId: string, ts: string): Promise<string | null>;
   /**
-   * Compare-and-set: all of these are this process's to send until then; refused, and nothing claimed, when one is gone or in
-   * another's hands. What one holds can be claimed again. Taken over: another one had one of them in hand, and its time ran out.
+   * Compare-and-set: claims all these rows for this process until then. `refused`: one is gone or claimed by another
+   * process, and none is claimed. A process can renew its own claim. `taken-over`: another process's claim on one had
+   * expired.
    */
   claim(ids: readonly number[], until: number): Promise<OutboxClaim>;
   /** All these rows went out as the one message, which is remembered under each one's key. */
   markSent(ids: readonly number[], sent: SentMessage, how: SentHow): Promise<void>;
-  /** Tries again at that time; a newer form of the same living message waits as long, and shares its doubt. */
+  /** Retries at that time. A newer row of the same living message waits as long, and shares its `doubtUntil`. */
   markLater(
     row: Pick<OutboxRow, "id" | "key" | "living">,
     later: { readonly dueAt: number; readonly doubtUntil?: number },
   ): Promise<void>;
   /** Gives up on a row, with the reason kept. */
   markDropped(id: number, reason: string): Promise<void>;
-  /** What only makes sure of a message that stands there counts from its time on. */
+  /** A row that only resends a posted message counts from its due time. */
   backlog(): Promise<{ readonly count: number; readonly oldestCreatedAt: number | null }>;
 }
 
 export interface DelegationReads {
   /**
-   * Those that count at that time, soonest end first. What another process changed may be missed for a second; what this one
-   * committed, never.
+   * Returns the delegations in force at that time, soonest end first. Another process's change may be missed for a
+   * second; this one's never is.
    */
   inForce(now: number): Promise<readonly Delegation[]>;
 }
 
 export interface DigestReads {
   get(userId: string): Promise<Digested | null>;
-  /** Of everybody who was told of something that may still wait. */
+  /** Returns the digests of everybody who was notified of a request that may still wait. */
   loud(): Promise<readonly Digested[]>;
 }
 
-/** What one person was last told, in a direct message, that waits for them. */
+/** The last direct message that told a person which requests wait for them. */
 export interface Digested {
   readonly userId: string;
   readonly revision: number;
   /** The outbox key of the message; null before the first. */
   readonly key: string | null;
   readonly openedAt: number;
-  /** When something last made their phone ring. */
+  /** When they last got a notification. */
   readonly pingedAt: number;
   /** What the message shows; empty when nothing waits. */
   readonly requests: readonly RequestId[];
 }
 
-/** The store did not take or give what was asked: disk full, read-only, gone, or too slow. */
+/** The store failed a read or write: the disk is full, read-only, gone or too slow. */
 export class StoreUnavailable extends Error {
   override readonly name = "StoreUnavailable";
 }

@@ -1,4 +1,4 @@
-// Jobs as the store keeps them: what is to be done when, and in whose hands it is.
+// Types for jobs in the store: their kind, due time and claim.
 import type { RequestId } from "../ids.ts";
 
 export const allJobKinds = [
@@ -38,17 +38,17 @@ export interface Job {
   readonly kind: JobKind;
   readonly request: RequestId;
   readonly dueAt: number;
-  /** Lock keys of what it works on: of jobs whose keys conflict one is under way, and they go in the order of their places. */
+  /** The lock keys of what it works on. Jobs with conflicting keys run one at a time, in queue order. */
   readonly targets?: readonly string[];
 }
 
-/** A job as it stands in line. */
+/** A job with its queue state. */
 export interface StandingJob extends Job {
-  /** Its place: when it was first to be done. */
+  /** When it was first due, which sets its queue position. */
   readonly since: number;
   /** How often in a row it failed. */
   readonly failures: number;
-  /** In whose hands it is; over when the time is past. */
+  /** The runner's claim, which expires at `until`. */
   readonly claim: Claim | null;
 }
 
@@ -64,7 +64,7 @@ export interface Again {
 
 export interface JobFilter {
   readonly kinds: readonly JobKind[];
-  /** Due by then; jobs in somebody's hands are among them. */
+  /** Due by this time. Claimed jobs are included. */
   readonly by: number;
   readonly limit: number;
 }
@@ -73,7 +73,7 @@ export interface JobReads {
   due(now: number, limit: number): Promise<readonly Job[]>;
   /** Soonest due first. */
   standing(filter: JobFilter): Promise<readonly StandingJob[]>;
-  /** Of these the ones that are in hand by exactly this claim. */
+  /** Returns those of the jobs that are held by exactly this claim. */
   claimed(ids: readonly string[], claim: Claim): Promise<readonly StandingJob[]>;
   /** When the next one is due, or null. */
   next(): Promise<number | null>;

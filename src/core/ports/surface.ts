@@ -1,4 +1,4 @@
-// What a surface (Slack, the CLI) asks of dispatch; dispatch implements it, surfaces only translate.
+// The interface that Slack and the CLI call. Dispatch implements it, and the surfaces only translate.
 
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
@@ -34,7 +34,7 @@ export interface CommandInput {
 
 export interface Document {
   readonly text: string;
-  /** Everybody who may have written it: of the message and of the file in it. None of them may countersign it. */
+  /** Everybody who may have written the message or the file in it. None of them may approve it. */
   readonly authorUserIds: readonly string[];
 }
 
@@ -49,10 +49,10 @@ export type Reply =
   | { readonly kind: "refusal"; readonly refusal: Refusal }
   /** The surface opens a form for the verb; its submission comes back as a command with a document. */
   | { readonly kind: "form"; readonly form: Form }
-  /** Everything that there is to say goes through the outbox. `waiting` was asked for by this very delivery, and waits for votes. */
+  /** Any answer goes through the outbox. `waiting` is a request that this delivery created and that waits for votes. */
   | { readonly kind: "nothing"; readonly waiting?: RequestId };
 
-/** What a verb that needs a form asks for. */
+/** A form that a verb asks the person to fill in. */
 export interface Form {
   readonly verb: string;
   readonly title: string;
@@ -83,7 +83,7 @@ export interface FormField {
   readonly initial: string;
 }
 
-/** The form that a vote is cast in, rendered from the record, never from the card. */
+/** The form for casting a vote. It is rendered from the stored request, never from the card. */
 export interface VoteForm {
   readonly request: RequestId;
   readonly version: number;

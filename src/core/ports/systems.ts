@@ -1,4 +1,4 @@
-// The outside systems that the configuration names, as verbs of theirs use them.
+// The port through which verbs find the configured outside systems and their capabilities.
 
 import type { ClusterScope } from "../config/cluster-scope.ts";
 import { pipelineSystem } from "../records/ci.ts";
@@ -20,53 +20,53 @@ export interface SystemInstance {
   readonly key: string;
   /** For people: "Prometheus production". */
   readonly title: string;
-  /** The clusters that it is about; empty where that is not known. */
+  /** The clusters that it covers. Empty if unknown. */
   readonly clusters: readonly string[];
   /** Tells the data of its clusters apart. */
   readonly clusterScope: ClusterScope;
-  /** What the system's folder made of it; nobody else knows its type. */
+  /** The client that the system's integration built. Only that integration knows its type. */
   readonly port: unknown;
   readonly pipelines?: Pipelines;
   readonly engine?: QueryEngine;
 }
 
-/** One that keeps pods' logs. */
+/** A server that stores pod logs. */
 export interface LogServer extends SystemInstance {
   /** Its name in the list of systems, as rules have it. */
   readonly system: string;
   readonly logs: LogSearch;
 }
 
-/** One that keeps traces of requests. */
+/** A server that stores request traces. */
 export interface TraceServer extends SystemInstance {
   readonly system: string;
   readonly traces: TraceSearch;
 }
 
-/** One that gives the values of a query. */
+/** A server that evaluates metric queries. */
 export interface GaugeServer extends SystemInstance {
   readonly system: string;
   readonly gauge: Gauge;
 }
 
-/** One that knows how well things are. */
+/** A server that reports alerts and symptoms. */
 export interface SignalServer extends SystemInstance {
   readonly system: string;
   readonly signals: Signals;
 }
 
-/** One that has pages about places in clusters. */
+/** A server with pages, such as dashboards, about parts of clusters. */
 export interface PageServer extends SystemInstance {
   readonly system: string;
   readonly pages: Pages;
 }
 
-/** One in which changes that ran are marked. */
+/** A server in which executed changes are marked. */
 export interface MarkServer extends SystemInstance {
   readonly marks: ChangeMarks;
 }
 
-/** The one in which follow-ups become tickets. */
+/** The issue tracker in which follow-ups become tickets. */
 export interface TrackerServer extends SystemInstance {
   readonly tracker: Tracker;
 }
@@ -78,7 +78,7 @@ export interface Systems {
   logs(): readonly LogServer[];
   traces(): readonly TraceServer[];
   gauges(): readonly GaugeServer[];
-  /** The same, of those that a rule of the policy lets the person who asks read. */
+  /** Only the servers that a policy rule lets the requester read. */
   signals(): readonly SignalServer[];
   /** As for signals. */
   pages(): readonly PageServer[];

@@ -1,4 +1,4 @@
-// Requests that a trace system has kept: those of one service that failed, and the slowest.
+// The port that finds one service's failed and slowest requests in a tracing system.
 import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -24,10 +24,10 @@ export interface Span {
   readonly hasFailed: boolean;
 }
 
-/** One request, as the service that was asked about took part in it. */
+/** One request, from the view of the service that was searched for. */
 export interface FoundTrace {
   readonly id: string;
-  /** Of this service: the one that failed, else its longest. */
+  /** This service's failed span, or else its longest. */
   readonly span: Span;
   /** Where it failed, or where most of the time went: this span or one below it. */
   readonly cause: Span;
@@ -49,9 +49,9 @@ export interface FoundTraces {
   readonly warnings: readonly string[];
 }
 
-/** Each refuses where the server does not answer or does not take the query; that nothing is found is no refusal. */
+/** Each method refuses if the server does not answer or rejects the query. An empty result is not a refusal. */
 export interface TraceSearch {
   services(): Promise<readonly string[] | Refusal>;
-  /** So many of each sort at most. */
+  /** Returns at most `limit` failed and `limit` slow traces. */
   find(sought: SoughtTraces, most: number): Promise<FoundTraces | Refusal>;
 }

@@ -1,4 +1,4 @@
-// An issue tracker, in which follow-ups become tickets.
+// The port to an issue tracker, in which follow-ups become tickets.
 
 import type { FollowUp } from "../records/follow-up.ts";
 import type { Refusal } from "../refusal.ts";

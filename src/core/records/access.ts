@@ -1,4 +1,4 @@
-// Access for a time: the catalogue of roles, and the grants that were made of them.
+// Types of temporary access: the catalogue of roles and the grants made from it.
 import type { AccessTargetConfig } from "../config/access-targets.ts";
 import type { GroupName, RequestId } from "../ids.ts";
 import type { Access, ClusterNames } from "../kube/access.ts";
@@ -8,64 +8,73 @@ import type { Thread } from "../messages/thread.ts";
 import type { PersonRef } from "../person.ts";
 import type { Member } from "../ports/access-targets.ts";
 
-/** How the holder of a cluster's role uses it: with their own credentials, or with a token made for it. */
+/** How the holder uses a cluster role: with their own credentials, or with a token issued for the grant. */
 export const credentials = ["binding", "token"] as const;
-/** Of a role of another system it is always a membership there. */
+/** A role in another system is always a `membership`. */
 export type Credential = (typeof credentials)[number] | "membership";
 
-/** One entry of the catalogue: what can be granted at all. */
+/** One role of the catalogue, which lists everything that can be granted. */
 export interface RoleConfig {
   readonly name: string;
-  /** In a person's words. */
+  /** The role's purpose in plain words. */
   readonly title: string;
-  /** The role of the cluster that is bound, or what of another system somebody becomes a member of. */
+  /** The cluster's role that is bound, or the group, team or use case that the holder joins in another system. */
   readonly bound:
     | { readonly kind: "ClusterRole" | "Role"; readonly name: string }
     | { readonly kind: "membership"; readonly target: string; readonly name: string };
-  /** What the bound role must hold exactly; null: whatever the cluster's role holds, which the card shows. */
+  /**
+   * The exact rules that the bound role must have. null accepts the rules that it has in the cluster, and the card
+   * shows them.
+   */
   readonly rules: readonly RightsRule[] | null;
   readonly scope: "namespace" | "cluster";
-  /** The first is taken unless another is asked for. */
+  /** The first one is the default. */
   readonly credentials: readonly Credential[];
   /** The longest time from activation to the end, extensions included. */
   readonly maxForMs: number;
-  /** Lets it hold exec, attach, port-forward and proxy, whose open streams outlive a grant. */
+  /** Allows exec, attach, port-forward and proxy, whose open streams outlive a grant. */
   readonly allowStreams: boolean;
 }
 
 export interface AccessConfig {
   readonly roles: readonly RoleConfig[];
-  /** Systems beside Kubernetes that roles are of. */
+  /** The systems besides Kubernetes that roles refer to. */
   readonly targets: readonly AccessTargetConfig[];
-  /** Where the service accounts of grants by token stand, with the Secrets that the tokens are bound to, and nothing else. */
+  /** The namespace reserved for the service accounts of token grants and the Secrets that their tokens are bound to. */
   readonly namespace: string;
-  /** Whose members may end any grant. */
+  /** Groups whose members may end any grant. */
   readonly admins: readonly GroupName[];
 }
 
-/** Of every object of a grant: the id of its request. */
+/** The label on every object of a grant. Its value is the request id. */
 export const grantLabel = "countersign.dev/grant";
 /** How long after its creation an object of a grant is to be removed: `7200s`. Covered by the approved digest. */
 export const expiresAfterAnnotation = "countersign.dev/expires-after";
-/** Whom it is for, and the asker's words why: for people who look at the cluster. */
+/** These two annotations show the beneficiary and the requester's reason to people who inspect the cluster. */
 export const grantedToAnnotation = "countersign.dev/granted-to";
 export const grantReasonAnnotation = "countersign.dev/grant-reason";
 
-/** The cluster makes no token that lives shorter. Source: kubernetes pkg/apis/authentication/validation, MinTokenAgeSec. */
+/** Kubernetes issues no shorter tokens. Source: kubernetes pkg/apis/authentication/validation, MinTokenAgeSec. */
 export const leastTokenMs = 10 * 60_000;
 export const leastGrantMs = 60_000;
 
-/** Asked of the cluster before "active" and after "ended": one thing that the holder could not do before. */
+/**
+ * One permission that the holder lacked before. The cluster is asked about it to confirm that a grant is active or has
+ * ended.
+ */
 export interface Probe {
   readonly cluster: string;
   readonly subject: ClusterNames;
   readonly access: Access;
 }
 
-/** What of a plan is about access for a time. Covered by the digest, but for `gains`: today's rights are the cluster's. */
+/**
+ * The temporary access in a plan. The digest covers all of it but `gains`, which depends on the current rights in the
+ * cluster.
+ */
 export interface PlannedAccess {
   readonly kind: "grant" | "extension";
-  /** The request's own id, or of an extension the id of the grant. */
+  /** The request's own id. For an extension, the id of the grant. */
   readonly grant: RequestId;
   readonly role: string;
   readonly beneficiary: PersonRef;
@@ -75,9 +84,9 @@ export interface PlannedAccess {
   /** From activation to the end. */
   readonly lengthMs: number;
   readonly rules: readonly RightsRule[];
-  /** What is gained over today, a line per resource. */
+  /** The rights that the holder gains, one line per resource. */
   readonly gains: readonly string[];
-  /** null for an extension: its grant has it. */
+  /** null for an extension, which uses its grant's probe. */
   readonly probe: Probe | null;
 }
 
@@ -89,8 +98,8 @@ export interface HeldMembership {
 
 export const grantStates = ["planned", "active", "ending", "ended"] as const;
 /**
- * planned: approved, not yet read back. active: the cluster says that the holder may. ending: it is to go, and not yet read back
- * as gone. ended: gone.
+ * `planned`: approved, but not yet read back. `active`: the cluster confirms the access.
+ * `ending`: its removal has begun, but is not yet confirmed. `ended`: it is gone.
  */
 export type GrantState = (typeof grantStates)[number];
 
@@ -98,7 +107,7 @@ export type EndedHow = "expired" | "revoked" | "done" | "removed" | "not-confirm
 
 export interface Grant {
   readonly id: RequestId;
-  /** Every change adds one; compare-and-set is on this. */
+  /** Incremented by every change, for compare-and-set. */
   readonly revision: number;
   readonly state: GrantState;
   readonly role: string;
@@ -107,10 +116,10 @@ export interface Grant {
   readonly beneficiary: PersonRef;
   readonly requester: PersonRef;
   readonly reason: string | null;
-  /** In the order of their creation; removed in the reverse one. */
+  /** In the order of creation. They are removed in reverse order. */
   readonly objects: readonly ObjectRef[];
   readonly probe: Probe | null;
-  /** In another system; then there are no objects. Absent for roles of a cluster. */
+  /** The membership in another system, in which case there are no objects. Absent for cluster roles. */
   readonly membership?: HeldMembership;
   readonly lengthMs: number;
   readonly plannedAt: number;
@@ -118,9 +127,11 @@ export interface Grant {
   readonly notBefore: number | null;
   /** The binding's creationTimestamp, by the cluster's clock. */
   readonly activeAt: number | null;
-  /** Of a token grant, the token's own end, as the API server said it; never later than `activeAt` and the length. */
+  /**
+   * For a token grant, the token's expiry as the API server reported it. Never later than `activeAt` plus the length.
+   */
   readonly endsAt: number | null;
-  /** Why it goes, who said so and when; null while it stays, and `by` null where it ended by itself. */
+  /** How, by whom and when it was ended, or null until then. `by` is null if it ended by itself. */
   readonly ending: {
     readonly how: EndedHow;
     readonly by: PersonRef | null;
@@ -128,16 +139,16 @@ export interface Grant {
     readonly at: number;
   } | null;
   readonly endedAt: number | null;
-  /** When its kubeconfig was handed over: once, and anew only after an extension. */
+  /** When its kubeconfig was handed over. That happens once, and again only after an extension. */
   readonly handedOverAt: number | null;
-  /** The request that its newest token was made for, under which it waits, sealed; null without a token. */
+  /** The request under which its newest token is stored, encrypted. null without a token. */
   readonly tokenOf: RequestId | null;
   readonly card: Thread;
   /** One sentence about its state. */
   readonly says: string;
 }
 
-/** Something that ends by itself, for `temp`. */
+/** Something that expires by itself, as `temp` lists it. */
 export interface TemporaryThing {
   readonly id: string;
   readonly what: string;
@@ -147,6 +158,6 @@ export interface TemporaryThing {
   readonly from: number | null;
   /** null: not known yet. */
   readonly until: number | null;
-  /** It is no thing itself, but says that so many were not read. */
+  /** If set, this entry only reports how many others were not read. */
   readonly unread?: number;
 }

@@ -1,4 +1,5 @@
-// Agents: programs that read and propose with a person's token. The person is the requester, and the agent never votes.
+// Types and naming of agents: programs that read and propose with a person's token.
+// The person is the requester, and the agent never votes.
 import type { AgentOAuth } from "../config/agent-oauth.ts";
 import type { GroupName } from "../ids.ts";
 import { type Refusal, refuse } from "../refusal.ts";
@@ -19,7 +20,7 @@ export const agentReads = [
 ] as const;
 
 export interface AgentsConfig {
-  /** One of them approves what the rules would let the person do alone. */
+  /** Groups, one of whose members must approve what the rules would let the person do alone. */
   readonly approvers: readonly GroupName[];
   readonly clients: readonly { readonly id: string; readonly title: string }[];
   readonly limits: {
@@ -41,24 +42,27 @@ const knownNames: ReadonlyMap<string, string> = new Map([
   ["cursor", "Cursor"],
 ]);
 
-/** A name that a client gave itself is a stranger's text: unless it is a known one, it is short and stands in quotes. */
+/** A client's own name is untrusted. Unless it is a known one, it is shortened and quoted. */
 export function agentOf({ clients }: Pick<AgentsConfig, "clients">, client: string, ownName: string | null): Agent {
   const known = clients.find(({ id }) => id === client)?.title ?? knownNames.get(ownName?.trim().toLowerCase() ?? "");
   const name = (ownName ?? client).replace(/[^A-Za-z0-9_-]+/g, "-").slice(0, 32);
   return { client, title: known ?? `“${name}”` };
 }
 
-/** Of a request that an agent proposed. */
+/** Extra data of a request that an agent proposed. */
 export interface Proposed {
   /** How often it proposed this same change. */
   readonly count: number;
   /** The store finds the request by each of their names. */
   readonly keys: readonly ProposalKey[];
-  /** A person cancelled it, which stands like a denial. */
+  /** A person cancelled it, which counts as a denial. */
   readonly isTurnedDown?: true;
 }
 
-/** Digests of an idempotency key and of its command. Not of its manifest, whose secret values could be guessed from one. */
+/**
+ * Digests of an idempotency key and of its command. The manifest is left out, because its secret values could be
+ * guessed from a digest.
+ */
 export interface ProposalKey {
   readonly name: string;
   readonly said: string;
@@ -72,7 +76,7 @@ export interface Proposing {
 /** The name by which the store finds what the agents of one person proposed. */
 export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
 
-/** After a person's name: "'s agent (Claude Code)"; "" where they acted themselves. */
+/** Returns the suffix for a person's name, such as "'s agent (Claude Code)", or "" if they acted themselves. */
 export function agentWords({ agent }: { readonly agent?: Agent }): string {
   return agent === undefined ? "" : `'s agent (${agent.title})`;
 }
@@ -85,7 +89,7 @@ interface Asker {
 /** "ana", or "ana's agent (Claude Code)". */
 export const askerName = (asker: Asker): string => asker.name + agentWords(asker);
 
-/** A reason that is written into a cluster or an outside system, where no card says whose words it is. */
+/** Attributes an agent's reason to it, for a cluster or an outside system, where no card shows who wrote it. */
 export function reasonOf(asker: Asker, reason: string | null | undefined): string | null {
   if (reason === null || reason === undefined) return null;
   return asker.agent === undefined ? reason : `${askerName(asker)} wrote: ${reason}`;

@@ -1,4 +1,4 @@
-// An alert of Prometheus, and what its usual labels and annotations say.
+// Parses a Prometheus alert from its usual labels and annotations.
 import { type ClusterScope, clusterOfLabels, type UnknownCluster } from "../config/cluster-scope.ts";
 import { redact } from "../secrets/secrets.ts";
 import { oneLine } from "../text/one-line.ts";
@@ -23,13 +23,13 @@ export interface FiredAlert {
   readonly query: string | null;
 }
 
-/** As the webhook brings it. */
+/** An alert as the webhook delivers it. */
 export interface SentAlert {
   /** Fingerprint and start time. */
   readonly key: string;
   readonly isFiring: boolean;
   readonly alert: FiredAlert;
-  /** Of its delivery: a hash of the group's key, and whether Alertmanager left alerts of the group out. */
+  /** A hash of the delivery's group key, and whether Alertmanager left alerts of the group out. */
   readonly group?: { readonly key: string; readonly isTruncated: boolean };
 }
 
@@ -69,7 +69,10 @@ function clusterIn(labels: Labels, senders: readonly ClusterScope[]): Pick<Fired
   return { cluster: null, unknownCluster: { label: found.label, value } };
 }
 
-/** Of its incident. Without a workload it is the alert's name, so that all alerts of that name meet. */
+/**
+ * Returns the title of the alert's incident. Without a workload it is the alert's name, so that alerts of that name
+ * share an incident.
+ */
 export function alertTitle({ name, summary, workload }: FiredAlert): string {
   if (workload === null) return name;
   return summary.includes(workload) ? summary : `${workload}: ${summary || name}`;
@@ -92,7 +95,7 @@ function workloadIn(labels: Labels): string | null {
   return owner ?? candidates.find((name) => name !== null && !exporter.test(name)) ?? null;
 }
 
-/** Only what can be a name in Kubernetes, since it becomes a word of commands. */
+/** Accepts only valid Kubernetes names, because the value becomes part of commands. */
 function nameIn(labels: Labels, keys: readonly string[]): string | null {
   return (
     keys.map((key) => (labels[key] ?? "").toLowerCase()).find((name) => /^[a-z0-9][a-z0-9._-]{0,252}$/.test(name)) ??

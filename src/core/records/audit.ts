@@ -1,4 +1,4 @@
-// What the audit log records: events with stable codes, before their effect.
+// The event codes and record types of the audit log. Events are recorded before their effect.
 
 import type { RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -97,7 +97,7 @@ export const auditCodes = {
 
 export type AuditCode = keyof typeof auditCodes;
 
-/** What is handed to the log; it adds sequence, time and chain. */
+/** An event as it is passed to the log, which adds the sequence number, time and hash chain. */
 export interface AuditEvent {
   readonly code: AuditCode;
   /** ok: it happened; refused: it was stopped; failed: it was tried and went wrong. */
@@ -108,7 +108,7 @@ export interface AuditEvent {
   readonly version: number | null;
   readonly digest: Digest | null;
   readonly channel: string | null;
-  /** What is particular to the code; its schema stands with the code. Never holds secret values. */
+  /** Details specific to the code, whose schema is defined with the code. Never holds secret values. */
   readonly details: JsonObject;
 }
 
@@ -123,7 +123,7 @@ export interface AuditRecord extends AuditEvent {
   /** From 0, without gaps. */
   readonly seq: number;
   readonly at: number;
-  /** Of the record before; of the first one, 64 zeros. */
+  /** The hash of the previous record. 64 zeros in the first one. */
   readonly previous: Digest;
   /** SHA-256 of the record's canonical JSON without this field. */
   readonly hash: Digest;
@@ -131,11 +131,11 @@ export interface AuditRecord extends AuditEvent {
 
 export interface AuditFilter {
   readonly request?: RequestId;
-  /** Of any of these. */
+  /** Matches any of these requests. */
   readonly requests?: readonly RequestId[];
   readonly userId?: string;
   readonly code?: AuditCode;
-  /** Of any of these. */
+  /** Matches any of these codes. */
   readonly codes?: readonly AuditCode[];
   readonly since?: number;
   readonly until?: number;

@@ -1,4 +1,4 @@
-// Break-glass: who may run what without its missing approvals, one such use, and its review afterwards.
+// Types for break-glass (running a request without its approvals): the permission, a use and its review.
 
 import type { GroupName, HumanId, RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -6,38 +6,38 @@ import type { Assurance, PersonRef } from "../person.ts";
 import type { Match, ReasonRule } from "../policy/match.ts";
 import type { RiskKind } from "../policy/risk.ts";
 
-/** The permission, as the policy has it. It makes up for missing approvals and for nothing else: what a rule denies stays denied. */
+/** The break-glass permission in the policy. It only replaces missing approvals: what a rule denies stays denied. */
 export interface BreakGlass {
   readonly groups: readonly GroupName[];
   /** Every object of the plan must match. */
   readonly match: Match;
-  /** A plan with one of these risk facts is never opened so. */
+  /** A plan with one of these risk facts can't use break-glass. */
   readonly exceptRisks: readonly RiskKind[];
   /** Start within this, or the use is void. */
   readonly startWithinMs: number;
-  /** The longest that access lasts which is granted so; null leaves it to the catalogue. */
+  /** The longest access that break-glass can grant. null uses the catalogue's limit. */
   readonly maxForMs: number | null;
   readonly reason: ReasonRule;
-  /** Channels that are told besides the audit channel; at least one. */
+  /** Channels that are notified besides the audit channel. At least one. */
   readonly tell: readonly string[];
-  /** Least assurance; from `linked` on, weakly known groups do not count. */
+  /** The minimum assurance. From `linked` on, weakly known groups do not count. */
   readonly assurance: Assurance;
   readonly throughFreezes: boolean;
-  /** So many unreviewed uses may one person have; the next is refused. */
+  /** How many unreviewed uses one person may have. The next is refused. */
   readonly openUses: number;
   readonly review: ReviewRule;
 }
 
 export interface ReviewRule {
   readonly group: GroupName;
-  /** People who must look at it afterwards; never who used it, asked for it or wrote it. */
+  /** How many people must review a use. Whoever used it, requested the change or wrote it never counts. */
   readonly count: number;
   readonly withinMs: number;
-  /** Told when it is overdue, and may review as well; null: nobody further. */
+  /** A group that is notified when the review is overdue, and may review too. null: none. */
   readonly escalateTo: GroupName | null;
 }
 
-/** One use, as its request keeps it: bound to the version and digest that were typed in for. */
+/** One use of break-glass, stored with its request. It is bound to the version and digest that were confirmed. */
 export interface BrokenGlass {
   readonly by: PersonRef;
   readonly at: number;
@@ -60,19 +60,19 @@ export interface Verdict {
   readonly at: number;
 }
 
-/** The review of one use: open until enough people have said what they think of it. */
+/** The review of one use. It stays open until enough people have given a verdict. */
 export interface Review {
   readonly id: string;
   readonly revision: number;
   readonly request: RequestId;
   readonly title: string;
   readonly by: PersonRef;
-  /** The requester and the authors: they do not review either. */
+  /** The requester and the authors, who can't review it either. */
   readonly concerned: readonly HumanId[];
   readonly reason: string;
   readonly at: number;
   readonly dueAt: number;
-  /** As the policy asked for it then. */
+  /** The review rule at the time of the use. */
   readonly rule: ReviewRule;
   readonly verdicts: readonly Verdict[];
   readonly state: ReviewState;

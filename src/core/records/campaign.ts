@@ -1,4 +1,4 @@
-// An access review: a campaign in which reviewers keep or revoke each grant and standing binding.
+// Types for access reviews, in which reviewers keep or revoke each grant and permanent role binding.
 
 import type { GroupName, HumanId, RequestId } from "../ids.ts";
 import type { Locator } from "../kube/kube.ts";
@@ -8,7 +8,7 @@ export type KeepOrRevoke = "keep" | "revoke";
 
 export const campaignItemsMost = 500;
 
-/** What was approved. */
+/** The approved terms of an access review. */
 export type CampaignTerms = {
   /** `ar-4a7c21` */
   readonly id: string;
@@ -52,7 +52,7 @@ export interface CampaignItem {
 }
 
 export interface Campaign extends CampaignTerms {
-  /** The one that started it. */
+  /** The request that started it. */
   readonly request: RequestId;
   readonly by: PersonRef;
   readonly channelId: string;

@@ -1,4 +1,5 @@
-// A canary: a timed change of a route's weights. It moves on step by step, and stays only if every step passes its check.
+// Types and texts for canaries, which shift a route's traffic weights step by step.
+// A canary is a temporary change that stays only if every step passes its check.
 import { durationText } from "../verbs/params.ts";
 
 /** For each rule that splits traffic: backend → weight. */
@@ -25,7 +26,7 @@ export interface CanaryCourse {
   readonly writtenAt: number;
   /** Requests count from here. It moves on while a gateway has not accepted the weights. */
   readonly countsFrom: number;
-  /** The next step is in the audit log, and may have been sent. */
+  /** The weights of the next step, once it is in the audit log. They may have been sent. */
   readonly next: Split | null;
   readonly readings: readonly CanaryReading[];
   readonly says: string;

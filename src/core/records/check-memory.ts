@@ -1,4 +1,4 @@
-// What a digest of checks has reported so far. It holds hashes and times, and no names.
+// Remembers which findings a digest of routine checks has reported. It holds only hashes and times.
 
 /** After this long, a digest that did not run is forgotten, and so is a finding that nobody could check. */
 export const rememberedForMs = 100 * 86_400_000;
@@ -6,7 +6,7 @@ export const rememberedForMs = 100 * 86_400_000;
 export type Remembered = readonly [key: string, how: string, since: number, seenAt: number];
 
 export interface CheckMemory {
-  /** Stands for the reader, the set and the target. */
+  /** Identifies the reader, the set and the target. */
   readonly id: string;
   readonly reader: "person" | "account";
   /** When it last ran, in ms. */

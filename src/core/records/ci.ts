@@ -1,4 +1,4 @@
-// What plans and the policy know of a CI system: commits, results, and who triggered a run.
+// CI types for plans and the policy: commits, workflow results and who triggered a run.
 
 /** Its name in the list of systems. */
 export const pipelineSystem = "github-actions";
@@ -26,7 +26,7 @@ export const ciKey = ({ workflow, branch }: CiCondition): string =>
 export interface TriggeredBy {
   /** The people to whom the run's logins are mapped. */
   readonly userIds: readonly string[];
-  /** The `foundBy` of requests that may have started the run: for those, GitHub names only the bot. */
+  /** The `foundBy` key of the requests that may have started the run. For those, GitHub names only the bot. */
   readonly requests: string;
   /** `OWNER/REPOSITORY/FILE`: only its requests count. Absent where another workflow may have started the run. */
   readonly workflow?: string;

@@ -1,4 +1,4 @@
-// A delegation: somebody lends their own groups to somebody else for a while, for countersigning and for nothing else.
+// Types for delegations, in which a person lends their groups to another for a time, for approving only.
 import type { DelegationId, GroupName } from "../ids.ts";
 import type { PersonRef } from "../person.ts";
 
@@ -9,9 +9,9 @@ export interface Delegation {
   readonly groups: readonly GroupName[];
   readonly reason: string;
   readonly madeAt: number;
-  /** First moment at which it no longer counts; nothing needs to happen for that. */
+  /** The first moment at which it no longer counts. It expires without any job. */
   readonly until: number;
-  /** Taken back before its time. */
+  /** When it was taken back early, or null. */
   readonly endedAt: number | null;
 }
 

@@ -1,4 +1,4 @@
-// A drill: an incident for practice, about a fault that the bot makes and undoes.
+// Types for drills: practice incidents in which the bot injects a fault and undoes it.
 import type { RequestId } from "../ids.ts";
 
 export const drillVerb = "drill start";
@@ -13,18 +13,18 @@ export interface DrillsConfig {
 }
 
 export interface PlannedDrill {
-  /** Of its incident. */
+  /** The title of the drill's incident. */
   readonly title: string;
 }
 
 export interface Drill {
   readonly request: RequestId;
   readonly endsAt: number;
-  /** As they were when it began. */
+  /** The target times that were configured when it began. */
   readonly targets: DrillsConfig["targets"];
   /** When somebody first requested a change of the service in the drill's channel. */
   readonly diagnosedAt: number | null;
-  /** When somebody else than the bot ended the fault. */
+  /** When somebody other than the bot ended the fault. */
   readonly mendedAt: number | null;
   readonly recoveredAt: number | null;
   /** What became of the fault. null until the results are posted. */

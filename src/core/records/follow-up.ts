@@ -1,9 +1,9 @@
-// A follow-up: work that is left over from an incident.
+// Types for follow-ups: tasks that are left over from an incident.
 import type { PersonRef } from "../person.ts";
 
 /** `inc-12.3` */
 export interface FollowUpId {
-  /** Absent: the channel's. */
+  /** Absent: the channel's incident. */
   readonly incident: string | undefined;
   readonly number: number;
 }
@@ -21,7 +21,7 @@ export interface FollowUp {
   readonly filing?: Filing;
 }
 
-/** How the work on a follow-up's ticket stands. */
+/** The progress of creating a follow-up's ticket. */
 export interface Filing {
   /** Counts how often people asked for the ticket. The job of an earlier round ends. */
   readonly round: number;

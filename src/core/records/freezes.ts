@@ -1,7 +1,8 @@
-// Freezes that people set from chat: a setting in the store, each under its name, each with an end.
+// Types, parsing and formatting of the freezes that people set from chat.
+// They are stored as one setting. Each has a name and an end.
 import { at, type Json, numberAt, textAt } from "../json/json.ts";
 
-/** What a freeze is about. Each list: empty matches all; a `*` in a name stands for any text. */
+/** The scope of a freeze. An empty list matches everything, and `*` in a name matches any text. */
 export interface FreezeScope {
   readonly environments: readonly string[];
   readonly clusters: readonly string[];
@@ -11,23 +12,23 @@ export interface FreezeScope {
   readonly verbs: readonly string[];
 }
 
-/** The place of an upgrade window. */
+/** The scope of an upgrade window. */
 export type WindowPlace = Pick<FreezeScope, "environments" | "clusters" | "namespaces">;
 
 export interface SetFreeze {
   /** `fz-4k7m`, or the word that was given for it. */
   readonly name: string;
   readonly scope: FreezeScope;
-  /** Of an upgrade window. A release that does not know this freezes its place too, which is the safe side. */
+  /** Set for an upgrade window. An older release ignores this and freezes the window's scope too, which is safe. */
   readonly window?: { readonly scope: WindowPlace; readonly channelId: string };
-  /** In ms; from this moment on, until before the other. */
+  /** In ms. `from` is inclusive and `until` is exclusive. */
   readonly from: number;
   readonly until: number;
   readonly reason: string;
   readonly by: { readonly userId: string; readonly name: string };
 }
 
-/** What the store said, and when it was asked: the age decides whether it may still be believed. */
+/** The stored freezes and the time at which they were read. Their age decides whether they are still trusted. */
 export interface FreezesSeen {
   readonly freezes: readonly SetFreeze[];
   readonly asOf: number;
@@ -36,7 +37,7 @@ export interface FreezesSeen {
 /** A view that is older than this denies changes. */
 export const freezesMaxAgeMs = 10_000;
 
-/** The stored setting as freezes; null for anything that is not exactly a list of them, which then counts as unreadable. */
+/** Parses the stored setting. Returns null, meaning unreadable, for anything but a valid list of freezes. */
 export function readSetFreezes(value: Json | null): readonly SetFreeze[] | null {
   if (value === null) return [];
   if (!Array.isArray(value)) return null;
@@ -94,7 +95,7 @@ function hasNoNull(scope: Readonly<Record<keyof FreezeScope, readonly string[] |
   return Object.values(scope).every((words) => words !== null);
 }
 
-/** null where a part is missing or no list of words: a freeze that is only half read would freeze something else. */
+/** Returns null if the list is missing or malformed, because a half-read freeze would freeze something else. */
 function wordsAt(value: Json, part: keyof FreezeScope): readonly string[] | null {
   const list = at(value, "scope", part);
   if (!Array.isArray(list)) return null;
@@ -102,7 +103,7 @@ function wordsAt(value: Json, part: keyof FreezeScope): readonly string[] | null
   return words.length === list.length ? words : null;
 }
 
-/** "production/payments, verbs apply and set image", as people read it. */
+/** Formats a freeze's scope for people, such as "production/payments: only apply, set image". */
 export function scopeWords(scope: FreezeScope): string {
   const wide = [...scope.environments, ...scope.clusters.map((cluster) => `cluster ${cluster}`)];
   const where = wide.length === 0 ? ["everything"] : wide;

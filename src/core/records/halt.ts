@@ -1,4 +1,5 @@
-// The two halts: of all changes, and of agents alone. Each is a setting of its own, so ending one never ends the other.
+// Types for the two halts: of all changes, and of agents only.
+// Each is a separate setting, so ending one never ends the other.
 
 export type HaltSetting = "halted" | "agents-halted";
 

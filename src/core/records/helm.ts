@@ -1,4 +1,4 @@
-// A change of a Helm release: one run of the `helm` program, with all that it may touch.
+// Types for a change of a Helm release: one run of `helm`, with every object that it may touch.
 import type { JsonObject } from "../json/json.ts";
 import type { Locator } from "../kube/kube.ts";
 import type { Place } from "../policy/policy.ts";
@@ -37,7 +37,7 @@ export interface ReleaseChange extends ReleaseName {
   readonly base: number;
   /** The values that an upgrade changes. They hold no credentials. */
   readonly set: JsonObject;
-  /** Of an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
+  /** Only for an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
   readonly numberTypes?: NumberTypes;
   /** A keyed hash of the manifests, hooks and values that Helm must store. */
   readonly fingerprint: string;
@@ -46,7 +46,7 @@ export interface ReleaseChange extends ReleaseName {
   readonly hooks: readonly (PreviewedChange & { readonly events: readonly string[] })[];
   /** Helm applies these again, too. */
   readonly unchanged: readonly Locator[];
-  /** The places of all these objects, found before anything in them was redacted. */
+  /** The policy scopes of all these objects, computed before redaction. */
   readonly places: readonly Place[];
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
@@ -67,7 +67,7 @@ export const revisionAfter = ({ action, from }: ReleaseChange): number => from.r
 
 export const releaseSecretName = (name: string, revision: number): string => `sh.helm.release.v1.${name}.v${revision}`;
 
-/** The release as it is typed after a verb. */
+/** Formats the release as command arguments. */
 export function releaseWords({ name, namespace, cluster }: ReleaseName & { readonly cluster: string }): string {
   return `${name} -n ${namespace} --cluster ${cluster}`;
 }

@@ -1,12 +1,12 @@
-// What the policy knows of incidents, and what a request keeps of its answer.
+// The incident facts that the policy sees, and the record of whether an incident relaxed a request.
 
 import type { Asker } from "../policy/requester.ts";
 import type { IncidentState, Service, Severity } from "./incident.ts";
 
 export interface IncidentFacts {
-  /** Ongoing, and no drills. Rules that restrict count these. */
+  /** The ongoing incidents, without drills. Restricting rules count these. */
   readonly open: readonly OpenIncident[];
-  /** In whose channel it was requested. Only this one can permit or relax. */
+  /** The incident in whose channel the request was made. Only this one can permit or relax. */
   readonly here?: ChannelIncident;
 }
 
@@ -23,11 +23,11 @@ export interface ChannelIncident extends OpenIncident {
   readonly state: IncidentState;
   readonly isDrill: boolean;
   readonly setBy: SetBy;
-  /** As typed: the policy is asked about `extend` as about `grant`, and about a schedule step by step. */
+  /** The verb as typed. The policy is asked about `extend` as `grant`, and about a schedule step by step. */
   readonly verb: string;
 }
 
-/** Who set the severity, as they stand now. */
+/** Who set the severity, with their current status. */
 export type SetBy =
   | { readonly kind: "proposed" }
   | {
@@ -35,7 +35,7 @@ export type SetBy =
       readonly name: string;
       readonly isTrusted: boolean;
       readonly hasStopped?: true;
-      /** Why it is not known to fire now, to follow "but". */
+      /** Why the alert is not known to be firing. The text follows "but". */
       readonly doubt?: string;
     }
   /** `involved`: the requester, an author or the beneficiary. `gone`: no longer a member, or an account. */
@@ -48,6 +48,6 @@ export interface Powers {
   readonly isUsed: boolean;
   /** Whole sentences of plain text. */
   readonly says: string;
-  /** Member id of the person on whose word it rests. */
+  /** The member id of the person who set the severity that this rests on. */
   readonly setBy?: string;
 }

@@ -1,10 +1,10 @@
-// The report of an incident: its versions, and what the incident remembers of them.
+// Types and limits for an incident's report and its versions.
 
 import type { Picture } from "../messages/picture.ts";
 import type { PersonRef } from "../person.ts";
 
 export const versionsMost = 100;
-/** Of a file that somebody hands in. */
+/** The limit for an uploaded report file. */
 export const reportCharactersMost = 500_000;
 
 export interface Plot {

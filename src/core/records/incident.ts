@@ -1,4 +1,4 @@
-// An incident: what is stored of it, its timeline, and its settings.
+// Types for a stored incident, its timeline and the incident settings.
 
 import type { ClusterSettings } from "../config/cluster-settings.ts";
 import type { TrackerConfig } from "../config/tracker.ts";
@@ -22,7 +22,7 @@ export type IncidentRole = (typeof incidentRoles)[number];
 export type IncidentState = "open" | "mitigated" | "resolved" | "merged";
 export const ongoingStates: readonly IncidentState[] = ["open", "mitigated"];
 
-/** Characters of a note or an update. */
+/** The maximum length of a note or an update, in characters. */
 export const noteMost = 2_500;
 
 export const incidentIdPattern = /^#?inc-[1-9]\d{0,8}$/i;
@@ -47,7 +47,7 @@ export interface Room {
   readonly name: string;
   /** null until Slack has created it. */
   readonly channelId: string | null;
-  /** Slack refuses to create it: the incident's messages go here. */
+  /** The channel that gets the incident's messages if Slack refuses to create its own. */
   readonly fallback: string | null;
   readonly topic: string;
   /** Whom Slack was asked to invite. */
@@ -79,11 +79,11 @@ export interface Incident {
   readonly drill?: Drill;
   /** A person, or the account of the webhook. */
   readonly declaredBy: PersonRef;
-  /** With whose rights its evidence is read: who last declared it, reopened it or named its service. */
+  /** Whose rights are used to read its evidence: the person who last declared it, reopened it or named its service. */
   readonly readAs: string;
-  /** Where one line about it is kept up to date; null for one that was private from the start. */
+  /** The channel with its one-line status, which is kept up to date. null if it was private from the start. */
   readonly announcedIn: string | null;
-  /** When the trouble began, as far as an alert or the diagnosis tells. */
+  /** When the problem began, according to an alert or the diagnosis. */
   readonly startedAt: number;
   readonly declaredAt: number;
   /** When it was declared or last reopened. */
@@ -94,14 +94,17 @@ export interface Incident {
   /** When it was resolved or merged. */
   readonly endedAt: number | null;
   readonly roles: Readonly<Partial<Record<IncidentRole, PersonRef>>>;
-  /** Who is in its channel or is to be invited. For showing and inviting: Slack says who may read a private one. */
+  /**
+   * The people in its channel or to be invited. Only for display and invitations: Slack decides who may read a private
+   * one.
+   */
   readonly people: readonly string[];
   readonly room: Room;
   /** Oldest first. */
   readonly formerChannels: readonly string[];
   /** The worst alert about it. */
   readonly alert: FiredAlert | null;
-  /** Of those that the webhook brought. */
+  /** Counts of the alerts that the webhook delivered. */
   readonly alerts: { readonly all: number; readonly firing: number };
   /** Groups whose last delivery was truncated. While there is one, more alerts may fire than are counted. */
   readonly truncatedGroups?: readonly string[];
@@ -146,11 +149,11 @@ export interface TimelineEntry {
   readonly incident: string;
   /** Unique within the incident. */
   readonly key: string;
-  /** Of its audit record. */
+  /** The sequence number of its audit record. */
   readonly seq: number;
   readonly at: number;
   readonly kind: TimelineKind;
-  /** Plain text. A whole sentence; of a note or an update, the words of `by`. */
+  /** Plain text: a whole sentence or, for a note or an update, the words of `by`. */
   readonly text: string;
   readonly by: PersonRef | null;
   readonly message?: { readonly channelId: string; readonly ts: string };
@@ -193,7 +196,7 @@ export const isOngoing = ({ state }: Pick<Incident, "state">): boolean => ongoin
 
 export const isWorse = (one: Severity, than: Severity): boolean => severities.indexOf(one) < severities.indexOf(than);
 
-/** As a target is typed. */
+/** Formats the service as a target is typed. */
 export function serviceText({ cluster, namespace, name }: Service): string {
   return `${cluster}:${namespace === null ? "" : `${namespace}/`}${name ?? ""}`;
 }
@@ -203,7 +206,7 @@ export function channelOf({ room }: Incident): string | null {
   return room.isArchived ? null : (room.channelId ?? room.fallback);
 }
 
-/** So many can be open at once. Each decision about duplicates reads all of them. */
+/** How many incidents can be open at once. Each duplicate check reads all of them. */
 export const mostOngoing = 200;
 
 export function readIncidentId(text: string): string | Refusal {

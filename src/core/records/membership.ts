@@ -1,4 +1,4 @@
-// A membership in another system: one of the effects there, which files and digests name in words of its own.
+// Converts a membership in another system between its effect form and the form that is stored and hashed.
 
 import { at, textAt } from "../json/json.ts";
 import type { HeldMembership } from "./access.ts";
@@ -6,7 +6,7 @@ import type { Change, EffectChange, Goal, Plan } from "./plan.ts";
 
 export const membershipEffect = "membership";
 
-/** Whether they are a member now, and are to be. */
+/** Whether the person is a member before and after the change. */
 export interface Becoming {
   readonly before: boolean;
   readonly after: boolean;
@@ -20,7 +20,7 @@ export function membershipChange({ target, role, member }: HeldMembership, { bef
   };
 }
 
-/** null where the change is of something else. */
+/** Returns null if the change is not a membership. */
 export function membershipIn(change: Change): (HeldMembership & Becoming) | null {
   if (change.kind !== "effect" || change.effect !== membershipEffect) return null;
   const { system: target, on: role, input } = change;
@@ -28,7 +28,7 @@ export function membershipIn(change: Change): (HeldMembership & Becoming) | null
   return { target, role, member, before: change.before === true, after: at(input, "isMember") === true };
 }
 
-/** As it stands in files, records for machines, and digests. */
+/** A membership change as it appears in files, machine-readable records and digests. */
 export interface NamedMembership extends HeldMembership, Becoming {
   readonly kind: "membership";
 }

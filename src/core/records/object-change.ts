@@ -8,13 +8,15 @@ export interface ObjectChange {
   readonly object: ObjectRef;
   readonly operation: "create" | "update" | "delete";
   readonly call: Call;
-  /** Of the object itself, where what is changed is a part of it that shows none: its scale. Absent: they stand in `before`. */
+  /**
+   * The object's labels, if the change is to a subresource without labels, such as scale. Absent: they are in `before`.
+   */
   readonly labels?: Readonly<Record<string, string>>;
   /** Fields of the status that `before` and `after` keep. The change is approved only for the values that they had. */
   readonly statusFields?: readonly string[];
-  /** Of a GitOps app: the policy and freezes are asked about these too. */
+  /** For a GitOps app: what it deploys. The policy and freezes apply to these too. */
   readonly deploys?: readonly Deployed[];
-  /** What the call sets going without writing it. The change is approved only while that stays as it is. */
+  /** Fields that the call uses without writing them. The approval holds only while they stay the same. */
   readonly bound?: Bound;
   /** The live object, without status, managedFields and version fields; null before a creation. */
   readonly before: KubeObject | null;
@@ -23,7 +25,7 @@ export interface ObjectChange {
 export interface Bound {
   /** Paths in `before`, such as `spec.source`. */
   readonly fields: readonly string[];
-  /** About other objects, as people read it. It must hold no secret. */
+  /** Facts about other objects, in readable form. They must hold no secret. */
   readonly facts?: Readonly<Record<string, string>>;
 }
 
@@ -31,9 +33,12 @@ export interface Bound {
 export interface PreviewedChange extends ObjectChange {
   /** The dry run's result, without status, managedFields and version fields; null after a deletion. */
   readonly after: KubeObject | null;
-  /** Of a workload whose pod template changes, where it is known: ready pods that run the new one already, and those that do not. */
+  /**
+   * For a workload whose pod template changes, if known: how many ready pods run the new template already, and how many
+   * don't.
+   */
   readonly pods?: { readonly staying: number; readonly replaced: number };
-  /** Both as people may see them, where values of Secrets stand in them elsewhere than in a Secret's own fields. */
+  /** Redacted `before` and `after`, if they contain Secret values outside a Secret's own fields. */
   readonly shown?: Shown;
 }
 

@@ -1,4 +1,4 @@
-// Messages to Slack as rows: written with what causes them, sent later, in order, at Slack's pace.
+// Types for the Slack outbox: messages stored with their cause and sent later, in order, within rate limits.
 import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
 
@@ -12,8 +12,8 @@ export interface Destination {
 }
 
 /**
- * `key` names a living message: a later row of the same key updates what the first one posted; rows of one key that were
- * not sent yet are coalesced into the newest. Rows without `living` are each sent once.
+ * If `living` is set, a later row with the same `key` updates the posted message, and unsent rows of one key are merged
+ * into the newest. Other rows are each sent once.
  */
 export interface OutboxMessage {
   readonly key: string;
@@ -21,7 +21,7 @@ export interface OutboxMessage {
   readonly to: Destination;
   readonly message: Message;
   readonly request: RequestId | null;
-  /** audit lines may be gathered into one message when they come faster than the channel's pace. */
+  /** `audit` lines may be batched into one message if they arrive faster than the channel's rate limit. */
   readonly lane: "answer" | "card" | "story" | "audit";
   /** If it can't be posted, those who approved its request get it too, besides the requester. */
   readonly notifyApprovers?: true;
@@ -33,11 +33,11 @@ export interface OutboxRow extends OutboxMessage {
   readonly attempts: number;
   /** Not before this. */
   readonly dueAt: number;
-  /** Of a living message: an earlier sending may still arrive in Slack until then; 0 where none is in doubt. */
+  /** For a living message: until this time an earlier attempt may still arrive in Slack. 0 if none is in doubt. */
   readonly doubtUntil: number;
 }
 
-/** What is known of a key after its first sending. */
+/** The Slack message that was first posted for a key. */
 export interface SentMessage {
   readonly key: string;
   readonly channelId: string;
@@ -55,7 +55,10 @@ export interface RefusedFile {
 /** The key of all messages that replace the refused files of this one. */
 export const filesAsTextKey = (key: string): string => `files:${key}`;
 
-/** Hears of what Slack refuses for good. Each call comes before the row is marked, so it may come twice; if it throws, the row stays. */
+/**
+ * Is notified when Slack permanently refuses a message or a file. Each call comes before the row is marked, so it may
+ * come twice. If it throws, the row stays.
+ */
 export interface OutboxListener {
   /** `retry`: its incident is moving to another channel, so the row must wait. */
   undelivered(row: OutboxRow, reason: string): Promise<"drop" | "retry">;

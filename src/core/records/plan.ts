@@ -1,4 +1,4 @@
-// A plan: what exactly would be done, as data; the digest of it is what people approve.
+// Types for a plan: the exact changes that a command would make. People approve the plan's digest.
 
 import type { Digest } from "../json/digest.ts";
 import type { Json, JsonObject } from "../json/json.ts";
@@ -19,7 +19,7 @@ import type { PlannedEnd } from "./timed.ts";
 export interface SettingChange {
   readonly kind: "setting";
   readonly setting: PlannedSetting;
-  /** For a setting that is a list: the entry of this name alone is added or taken away, and compared before it is. */
+  /** For a setting that is a list: only the entry of this name is compared, and then added or removed. */
   readonly item?: string;
   readonly before: Json;
   readonly after: Json;
@@ -28,28 +28,31 @@ export interface SettingChange {
 /** Settings that people change by a request. */
 export type PlannedSetting = HaltSetting | "freezes" | "policy" | "access-review";
 
-/** One change in an outside system: all of it stands on the card and in the digest. */
+/** One change in an outside system. All of it is on the card and in the digest. */
 export interface EffectChange {
   readonly kind: "effect";
   /** The system, as the configuration names it: "alertmanager". */
   readonly system: string;
   /** What is made or changed there: "silence". */
   readonly effect: string;
-  /** On what, in the system's own words: locks, rules and the log name it. */
+  /** The affected thing, by the system's own name for it. Locks, rules and the audit log use this name. */
   readonly on: string;
   readonly input: JsonObject;
-  /** As it was when it was looked at. */
+  /** Its state when it was read. */
   readonly before: Json;
-  /** What is sent, where `input` tells it without its secret values. It is in the digest, and nobody is shown it. */
+  /** The real payload, if `input` leaves out secret values. It is in the digest, but never shown. */
   readonly unshown?: JsonObject;
-  /** Changes of one thing go in turn. Those that name a turn wait only for each other: a stop must not wait for the run's end. */
+  /**
+   * Changes to one thing run one at a time. Those that name a `turn` wait only for each other, so that a stop need not
+   * wait for the run's end.
+   */
   readonly turn?: string;
-  /** What the limits and expressions of rules count, as they do of an object in a cluster. */
+  /** The figures that rule limits and expressions count, as they do for a Kubernetes object. */
   readonly counts?: {
     readonly operation: "create" | "update" | "delete";
     readonly replicas?: { readonly before: number; readonly after: number };
   };
-  /** Which server it was planned for: no other one ever gets it. Absent of memberships, and before it is planned. */
+  /** The server that it was planned for. It is never sent to another. Absent for memberships, and before planning. */
   readonly identity?: string;
   /** A name by which the store finds the request, as it does by the full name of an object. */
   readonly foundBy?: string;
@@ -57,7 +60,7 @@ export interface EffectChange {
 
 export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | ProcedureChange;
 
-/** What is shown of a change, in place of its own `before` and `after`. */
+/** Returns the `before` and `after` that people may see. */
 export function shownOf(change: PreviewedChange): Shown {
   return change.shown ?? change;
 }
@@ -66,12 +69,12 @@ export type PlannedChange = PreviewedChange | SettingChange | EffectChange | Rel
 
 type OfKind<C extends Change | PlannedChange, K extends C["kind"]> = Extract<C, { readonly kind: K }>;
 
-/** Of the clusters' objects, and of nothing else. */
+/** Returns only the changes of Kubernetes objects. */
 export function objectChanges<C extends Change | PlannedChange>(changes: readonly C[]): readonly OfKind<C, "object">[] {
   return changes.filter((change): change is OfKind<C, "object"> => change.kind === "object");
 }
 
-/** Also those that Helm changes, for which the bot has no call of its own. */
+/** Returns all changed objects, including those that Helm changes without a call from the bot. */
 export function changedObjects(changes: readonly PlannedChange[]): readonly ObjectRef[] {
   return changes
     .flatMap((change) => (change.kind === "release" ? change.objects : objectChanges([change])))
@@ -90,7 +93,7 @@ export function procedureIn({ changes }: { readonly changes: readonly Change[] }
   return changes.find((change) => change.kind === "procedure");
 }
 
-/** Each change of an object made anew, all others as they are. */
+/** Maps the object changes and leaves all other changes as they are. */
 export function withObjects(
   changes: readonly PlannedChange[],
   anew: (change: PreviewedChange, index: number) => PreviewedChange,
@@ -111,7 +114,7 @@ export type Goal =
   | { readonly kind: "replicas"; readonly object: ObjectRef; readonly replicas: number }
   /** The Job, the backup or the restore has succeeded. With `validates`, a dataset's name, the Job's result has passed too. */
   | { readonly kind: "complete"; readonly object: ObjectRef; readonly validates?: string }
-  /** The object's controller has done what was asked. `judge` names who reads its status: src/kubernetes/judges/. */
+  /** The object's controller has done what was asked. `judge` names the status reader in src/kubernetes/judges/. */
   | { readonly kind: "status"; readonly object: ObjectRef; readonly judge: string; readonly expected: JsonObject }
   /** The Service's ready endpoints are pods with these labels, and there is at least one. */
   | { readonly kind: "endpoints"; readonly object: ObjectRef; readonly selector: JsonObject }
@@ -125,20 +128,20 @@ export type Goal =
   | { readonly kind: "present"; readonly object: ObjectRef }
   /** The object is there and the cluster's authorizer says that the subject may. */
   | { readonly kind: "access"; readonly object: ObjectRef; readonly subject: ClusterNames; readonly access: Access }
-  /** The outside system says that the change at this place of the plan is as it was approved. */
+  /** The outside system confirms that the change at this index of the plan is as approved. */
   | { readonly kind: "effect"; readonly change: number }
   /** The run has ended well, or the schedule is stored. */
   | { readonly kind: "procedure" }
   /** The setting has the value; with `item`, whether the list has an entry of that name. */
   | { readonly kind: "setting"; readonly setting: PlannedSetting; readonly item?: string; readonly value: Json };
 
-/** What a cluster follows by watching one object. */
+/** The goals that a cluster verifies by watching one object. */
 export type FollowedGoal = Exclude<
   Goal,
   { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" }
 >;
 
-/** A command, parsed: what is stored and run again. */
+/** A parsed command, as it is stored and run again. */
 export interface Invocation {
   readonly verb: string;
   /** Parameter → what was typed, or for targets the full name that it was resolved to. */
@@ -166,13 +169,18 @@ export interface Draft {
   readonly highlights?: readonly string[];
   /** How long the goals may take before the result is "not confirmed". */
   readonly verifyWithinMs: number;
-  /** Asked for by itself, as a request of its own, once this one is done: a later stage that could not be dry-run yet. */
+  /**
+   * A later stage that could not be dry-run yet. It is requested automatically, as a separate request, once this one is
+   * done.
+   */
   readonly followUp: Invocation | null;
   /** A planned start, in ms: approved earlier, it waits until then. Absent: at once. */
   readonly notBefore?: number;
-  /** Access that somebody gains for a time. The beneficiary never countersigns it. Absent: none. */
+  /** Temporary access that somebody gains. The beneficiary can never approve it. Absent: none. */
   readonly access?: PlannedAccess;
-  /** The policy is asked about this command in place of the typed one: what an extension needs is what granting needs. */
+  /**
+   * The policy decides on this command instead of the typed one. An extension, for example, needs the same as a grant.
+   */
   readonly decidedAs?: Invocation;
   /** A rule must allow this command too. It gives the arguments for the verb's `alsoDecidedAs`, or adds to it. */
   readonly alsoDecidedAs?: Invocation | readonly Invocation[];
@@ -180,9 +188,9 @@ export interface Draft {
   readonly end?: PlannedEnd;
   /** What it runs or deploys: rules can ask for its CI result. */
   readonly commit?: Commit;
-  /** Of a waiting deployment. These people never approve it. */
+  /** Who triggered a waiting deployment. These people never approve it. */
   readonly triggeredBy?: TriggeredBy;
-  /** Of a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
+  /** For a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
   readonly replacesFailing?: true;
   /** The change is the fault of a drill. */
   readonly drill?: PlannedDrill;
@@ -211,20 +219,22 @@ export interface Plan extends Omit<Draft, "changes"> {
   readonly schema: number;
   readonly changes: readonly PlannedChange[];
   readonly digest: Digest;
-  /** What was typed, where the bot chose another verb for it. Its rules hold too. */
+  /** The typed command, if the bot chose another verb for it. Its rules apply too. */
   readonly typedAs?: StepQuestion;
   /** Rules about them restrict the plan. They are outside the digest. */
   readonly typedObjects?: readonly TypedObject[];
-  /** What it was made of may hold secret values: such plans are stored encrypted and erased after their end. */
+  /** The plan's input may hold secret values. Such plans are stored encrypted and erased after they end. */
   readonly sensitive: boolean;
 }
 
-/** A plan that was made again does not know what was typed. */
+/** Copies `typedAs` to a plan that was made again, which does not know what was typed. */
 export function asTyped({ typedAs }: Pick<Plan, "typedAs">, again: Plan): Plan {
   return typedAs === undefined ? again : { ...again, typedAs };
 }
 
-/** The title reaches every card, call and audit line. Approvers must not take the change itself for make-believe. */
+/**
+ * Marks the title, which reaches every card, call and audit line. Approvers must know that the change itself is real.
+ */
 export function markedAsInDrill(plan: Plan): Plan {
   return { ...plan, isInDrill: true, title: `Drill, real change: ${plan.title}` };
 }

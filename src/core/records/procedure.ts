@@ -1,15 +1,15 @@
-// A procedure: steps that people approve once, and that the bot then plans and carries out one by one.
+// Types for a runbook or schedule in a plan: steps that people approve once and the bot runs one by one.
 import type { RequestId } from "../ids.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskKind } from "../policy/risk.ts";
 import type { Objectives, Pause, Runbook, RunbookStep } from "../runbooks/runbook.ts";
 import type { Timing } from "../time/timing.ts";
 
-/** In a plan: it starts a run, or with `repeat` a schedule. */
+/** The change that starts a run or, with `repeat`, a schedule. */
 export interface ProcedureChange {
   readonly kind: "procedure";
   readonly title: string;
-  /** null of a single command on a schedule, and of steps that a verb has put together. */
+  /** null for a single scheduled command, and for steps that a verb has put together. */
   readonly runbook: Pick<Runbook, "name" | "version" | "digest"> | null;
   readonly values: Readonly<Record<string, string>>;
   readonly account: string;
@@ -53,9 +53,9 @@ export interface Step extends Pick<RunbookStep, "name" | "timeoutMs" | "onFailur
   /** Of an undo: the position of the step that it takes back. */
   readonly of?: number;
   readonly work: Work;
-  /** What it does, whatever the day. */
+  /** A description that does not depend on the current state. */
   readonly says: string;
-  /** Those that it may have at its turn. */
+  /** The risks that it may have when it runs. */
   readonly risks: readonly RiskKind[];
 }
 
@@ -66,9 +66,9 @@ export interface ApprovedStep extends Step {
   readonly today: string;
   /** What the policy is asked; null where it neither reads nor changes anything. */
   readonly asks: StepQuestion | null;
-  /** The same under the other verbs whose rules hold for it. */
+  /** The same question under the other verbs whose rules apply to it. */
   readonly alsoAsks?: readonly StepQuestion[];
 }
 
-/** On whatever a run creates: its undo deletes nothing else. */
+/** The label on everything that a run creates. Its undo deletes nothing else. */
 export const runLabel = "countersign.dev/run";

@@ -1,4 +1,4 @@
-// Data quality: what is kept of a validation, and what the policy asks about a dataset's gate.
+// Types for data quality: stored validation results, and policy conditions on a dataset's gate.
 
 /** Only names and counts. No value of a row fits in here. */
 export interface Tally {
@@ -19,15 +19,15 @@ export interface Validation {
   readonly at: number;
   /** null where there is no result. */
   readonly tally: Tally | null;
-  /** Why it has not passed whatever its checks say, as a sentence of ours. */
+  /** A sentence of the bot's own if it has not passed, whatever its checks say. */
   readonly trouble: string | null;
 }
 
-/** For each dataset, the newest validations are kept. */
+/** How many of the newest validations are stored for each dataset. */
 export const mostValidations = 30;
 
 export interface QualityHistory {
-  /** Stands for the cluster and the uid of the dataset's CronJob. */
+  /** Identifies the cluster and the uid of the dataset's CronJob. */
   readonly id: string;
   /** When it last grew, in ms. */
   readonly at: number;

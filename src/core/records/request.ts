@@ -1,4 +1,4 @@
-// A request: the stored record of one asked-for change, its votes and its end.
+// Types and helpers for a request: the stored record of one requested change, its votes and its outcome.
 
 import type { HumanId, Nonce, RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -46,7 +46,7 @@ export interface Vote {
   readonly withdrawnAt: number | null;
   /** Set when drift with a change of meaning voided it. */
   readonly voidedAt: number | null;
-  /** How the voter was known when voting. Absent in votes of before people could be linked. */
+  /** The voter's assurance level at the vote. Absent in votes that predate sign-in. */
   readonly assurance?: Assurance;
   /** The fresh sign-in that this vote was cast with; absent when none was asked for. */
   readonly stepUp?: StepUpProof;
@@ -60,20 +60,20 @@ export interface StepUpProof {
   readonly amr: readonly string[];
 }
 
-/** Somebody said that they are looking at it, so that others need not come too. */
+/** A person said that they are reviewing the request, so that others need not. */
 export interface Looking {
   readonly by: PersonRef;
   readonly since: number;
   readonly until: number;
 }
 
-/** Who was asked to countersign the current version, besides by its card. */
+/** Who was asked to approve the current version, apart from its card. */
 export interface Asked {
-  /** The last ring that has rung; 0 before the first. */
+  /** The last escalation level that was reached. 0 before the first. */
   readonly rung: 0 | 1 | 2 | 3;
   /** Everybody who was asked, by user id. */
   readonly userIds: readonly string[];
-  /** A ring that waits longer, since somebody was looking when it was due. */
+  /** An escalation level that was postponed, because somebody was looking when it was due. */
   readonly putOff?: { readonly ring: number; readonly until: number };
 }
 
@@ -98,41 +98,44 @@ export interface Execution {
   readonly leaseUntil: number;
   readonly startedAt: number;
   readonly steps: readonly StepRecord[];
-  /** Of a plan that starts an Argo CD sync: the requester at the start, with whose rights the bot can stop it. */
+  /** For a plan that starts an Argo CD sync: the requester at the start, with whose rights the bot can stop it. */
   readonly as?: Person;
 }
 
-/** Of a request that is a step of a run. */
+/** Ties a request to the run that it is a step of. */
 export interface Under {
-  /** In which the whole was approved, and what the votes there have met. */
+  /** The request in which the whole run was approved and, below, the requirement that its votes met. */
   readonly request: RequestId;
   readonly met: Requirement | null;
   /** Absent where the deadline of an access review made the request. */
   readonly run?: string;
   readonly step: string;
   readonly runbook?: string;
-  /** Whom clusters see. */
+  /** The account that clusters see. */
   readonly account: string;
-  /** Why it asks for votes of its own. */
+  /** Why the step needs its own votes. */
   readonly why?: string;
 }
 
 export interface Request {
   readonly id: RequestId;
-  /** Of the plan: a changed plan is a new version and needs new votes. */
+  /** The plan's version. A changed plan is a new version and needs new votes. */
   readonly version: number;
-  /** Of the record: every change adds one; compare-and-set is on this. */
+  /** The record's revision. Every change increments it, for compare-and-set. */
   readonly revision: number;
   readonly state: RequestState;
   readonly invocation: Invocation;
   readonly requester: PersonRef;
   /** Whoever wrote what would be applied, besides the requester. */
   readonly authors: readonly PersonRef[];
-  /** Whom it is done for: they gain by it, so their vote never counts. Absent: nobody in particular. */
+  /** The person who benefits, whose vote never counts. Absent: nobody in particular. */
   readonly beneficiary?: PersonRef;
-  /** Absent of what a person typed. */
+  /** Absent if a person typed the command. */
   readonly under?: Under;
-  /** Of what an agent proposed itself. `requester.agent` also stands in the steps and stages that follow from it. */
+  /**
+   * Set if an agent proposed this request itself. `requester.agent` is also set in the steps and stages that follow
+   * from it.
+   */
   readonly proposed?: Proposed;
   /** The incident in whose channel it, or the request that it descends from, was requested. */
   readonly incident?: string;
@@ -159,9 +162,12 @@ export interface Request {
   readonly votes: readonly Vote[];
   /** In every vote form; a vote without it did not come from the server's own form. */
   readonly nonce: Nonce;
-  /** Random, of this request: secret values enter the digest as HMACs under it, so that a weak one can't be guessed. */
+  /**
+   * A random key for this request. Secret values enter the digest as HMACs under it, so that a weak one can't be
+   * guessed.
+   */
   readonly digestKey: string;
-  /** What it was asked by, as `Origin` names it. Absent in requests of before it was kept. */
+  /** The `Origin.deliveryKey` of the command that created it. Absent in older requests. */
   readonly deliveryKey?: string;
   readonly createdAt: number;
   readonly postedAt: number | null;
@@ -170,7 +176,7 @@ export interface Request {
   /** Start no later than this. */
   readonly startBy: number | null;
   readonly endedAt: number | null;
-  /** Where it was asked, and where its card and story are. */
+  /** Where it was requested and, below, where its card and progress messages are. */
   readonly askedIn: Thread;
   readonly card: Thread;
   readonly execution: Execution | null;
@@ -184,19 +190,19 @@ export interface Request {
   readonly followUpAskedAt?: number;
   /** The request of that stage. */
   readonly followUpId?: RequestId;
-  /** The last time that it was opened without its missing approvals; absent when it never was. */
+  /** The last use of break-glass on it. Absent if there was none. */
   readonly brokenGlass?: BrokenGlass;
   /** It ended as done without running, since its goal was reached. `by` is null where no request may be named. */
   readonly alreadyDone?: { readonly by: RequestId | null };
-  /** Whether something keeps it from starting, which `says` names; means nothing but while it is approved. */
+  /** Whether something keeps it from starting; `says` names that. Only meaningful while it is approved. */
   readonly onHold?: boolean;
   /** One sentence about the end, or what it waits for. */
   readonly says: string;
-  /** Its secret values don't open with the store's key: it can be cancelled and no more. Never stored. */
+  /** Its secret values can't be decrypted with the store's key, so it can only be cancelled. Never stored. */
   readonly isUnreadable?: true;
 }
 
-/** A step that was approved with its run has no card: the run's message tells of it. */
+/** Whether this step was approved with its run. It has no card; the run's message reports it. */
 export function isCovered(request: Request): request is Request & { readonly under: Under } {
   return request.under !== undefined && request.requirement === null;
 }
@@ -205,19 +211,19 @@ export function isOver(request: Request): boolean {
   return endStates.has(request.state);
 }
 
-/** Its next stage is still to be asked for: until then, what that stage applies is needed. */
+/** Whether its next stage is still to be requested. Until then, the data for that stage is needed. */
 export function awaitsFollowUp(request: Request): boolean {
   return request.state === "done" && request.plan.followUp !== null && request.followUpAskedAt === undefined;
 }
 
-/** The break-glass that counts for the current version, or null: never for another version, digest, or once void. */
+/** Returns the use of break-glass that counts for the current version and digest and is not void, or null. */
 export function standingGlass(request: Request): BrokenGlass | null {
   const { brokenGlass: glass } = request;
   if (glass === undefined || glass.voidedAt !== null) return null;
   return glass.version === request.version && glass.digest === request.plan.digest ? glass : null;
 }
 
-/** The same request with its break-glass no longer counting. */
+/** Returns the request with its use of break-glass voided. */
 export function withoutGlass(request: Request, now: number): Request {
   const { brokenGlass: glass } = request;
   if (glass === undefined || glass.voidedAt !== null) return request;
@@ -248,7 +254,7 @@ export function standingVotes(request: Request): readonly Vote[] {
   );
 }
 
-/** The Slack ids of those whose approval stands. */
+/** Returns the Slack ids of the people whose approvals count. */
 export function approvingUsers(request: Request): readonly string[] {
   return standingVotes(request).flatMap(({ choice, voter }) => (choice === "approve" ? [voter.userId] : []));
 }

@@ -1,4 +1,4 @@
-// Runs and schedules as they are stored: how far an approved procedure has come.
+// Types for the stored progress of runbook runs and schedules.
 import type { RequestId } from "../ids.ts";
 import type { PersonRef } from "../person.ts";
 import type { Invocation } from "./plan.ts";
@@ -13,9 +13,9 @@ export const isActive = ({ state }: Pick<Run, "state">): boolean => activeRunSta
 export const needsTakeover = (run: Run): boolean => isActive(run) && run.turn.needsTakeover === true;
 
 export interface Run {
-  /** Its request's id; of a schedule with the number of the run: `r-4k7m2qx-12`. */
+  /** Its request's id. For a schedule the run's number is added: `r-4k7m2qx-12`. */
   readonly id: string;
-  /** In which it was approved. */
+  /** The request in which it was approved. */
   readonly request: RequestId;
   readonly revision: number;
   readonly title: string;
@@ -31,9 +31,12 @@ export interface Run {
   /** How many steps there are, without undos and what always runs. */
   readonly total: number;
   readonly turn: Turn;
-  /** From then on only undos and what always runs are left. */
+  /** Set when the run fails or is stopped. After that only undos and `finally` steps run. */
   readonly trouble: Trouble | null;
-  /** Set once a cleanup step was refused for the requester. Others can take the cleanup over until then; `by` has. */
+  /**
+   * Set once a cleanup step was refused for the requester. Others can take the cleanup over until `until`; `by` is who
+   * did.
+   */
   readonly takeover?: { readonly until: number; readonly by: PersonRef | null };
   /** Steps that changed something which was not taken back, by position. */
   readonly standing: readonly number[];
@@ -41,9 +44,9 @@ export interface Run {
   readonly recent: readonly Pick<StepResult, "name" | "role" | "outcome" | "says">[];
   /** Names of the steps that failed. */
   readonly failed: readonly string[];
-  /** The moment of the data that a step restored. */
+  /** The point in time that a step restored the data to. */
   readonly restoredTo: number | null;
-  /** About its end. */
+  /** A sentence about its end. */
   readonly says: string;
 }
 
@@ -53,7 +56,7 @@ export interface Trouble {
   readonly undoes: boolean;
 }
 
-/** The step whose turn it is. */
+/** The step that is running or waiting. */
 export interface Turn extends Pick<Step, "name" | "role"> {
   readonly position: number;
   readonly since: number;
@@ -102,7 +105,7 @@ export interface Output {
 }
 
 export interface Schedule extends Omit<Repeat, "times" | "replaces"> {
-  /** Of the request in which it was approved. */
+  /** The id of the request in which it was approved. */
   readonly id: RequestId;
   readonly title: string;
   readonly requester: PersonRef;

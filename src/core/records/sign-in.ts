@@ -1,4 +1,4 @@
-// A sign-in under way: one browser, two providers, one purpose. And what a finished one leaves: a link.
+// Types for a sign-in in progress (one browser, two providers, one purpose) and the account link it creates.
 
 import type { RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -8,9 +8,9 @@ import type { Authentication, SignInSecrets } from "../ports/identity-provider.t
 import type { VoteInput } from "../ports/surface.ts";
 
 /**
- * What a sign-in is for. Every purpose takes the same way through the browser (Slack proves the account, then the company's
- * provider the subject) and differs in what it demands and in what happens at its end; who adds one here is led by the
- * compiler to `purposes` in `dispatch/sign-in/purposes.ts`.
+ * The purpose of a sign-in. All purposes share one browser flow: Slack proves the account, then the company's provider
+ * proves the subject. They differ in their demands and their final step. A new one needs an entry in
+ * `dispatch/sign-in/purposes.ts`, which the compiler enforces.
  */
 export type SignInPurpose =
   | { readonly kind: "link" }
@@ -18,13 +18,16 @@ export type SignInPurpose =
   /** The kubeconfig of a token grant, for its holder, once. */
   | HandOverPurpose;
 
-/** One approval that takes a fresh sign-in of its own, and everything that this one is bound to. */
+/** An approval that needs its own fresh sign-in, with everything that the sign-in is bound to. */
 export interface VotePurpose {
   readonly kind: "vote";
-  /** What was submitted in Slack, for `vote` again; it names the request, its version, and the form by its token. */
+  /**
+   * The vote as submitted in Slack, to be passed to `vote` again. It names the request, its version and the form's
+   * token.
+   */
   readonly input: VoteInput;
   readonly digest: Digest;
-  /** Shown in Slack and on each page: whoever sees two different ones was led to somebody else's sign-in. */
+  /** Shown in Slack and on each page. A person who sees two different codes was led to somebody else's sign-in. */
   readonly matchCode: string;
   readonly demands: StepUp;
 }
@@ -56,16 +59,16 @@ export const signInStates = [
 ] as const;
 export type SignInState = (typeof signInStates)[number];
 
-/** What is held between two pages. At rest it is sealed, and erased with the end. */
+/** The state held between two pages. It is encrypted at rest, and erased when the sign-in ends. */
 export interface HalfSignIn {
-  /** Of the leg that the browser is on; taken out before they are used, so that they are used once. */
+  /** The secrets of the current provider visit. They are removed before use, so that they are used once. */
   readonly secrets: SignInSecrets | null;
   readonly proven: Authentication | null;
-  /** In the form of the page that asks to agree. */
+  /** The token in the consent page's form. */
   readonly formToken: string | null;
 }
 
-/** What the store keeps of it. In the clear are hashes of what the browser holds, and nothing that a provider ever said. */
+/** A stored sign-in. Its unencrypted part has hashes of the browser's secrets, and nothing that a provider said. */
 export interface SignIn {
   readonly id: string;
   readonly purpose: SignInPurpose;
@@ -86,7 +89,9 @@ export interface SignIn {
   readonly revision: number;
 }
 
-/** A Slack account and its subject, now or once: ended links stay, so that accounts of one human are known as such. */
+/**
+ * A link between a Slack account and its subject. Ended links are kept, so that one human's accounts can be recognized.
+ */
 export interface AccountLink {
   readonly id: string;
   readonly account: SlackAccount;

@@ -1,4 +1,4 @@
-// The approval service's words: a caller asks for approval of its own action, and gets a signed statement.
+// Types for the approval service, in which a caller requests approval of its own action and gets a signed statement.
 import type { Change, EffectChange } from "./plan.ts";
 
 /** Its section of the configuration, and what rules name under `system`. */

@@ -1,4 +1,4 @@
-// A timed change: one field of one object is changed, and the bot puts it back at the end.
+// Types for a temporary change: the bot changes one field of one object, and restores it at the end.
 
 import type { RequestId } from "../ids.ts";
 import type { Json } from "../json/json.ts";
@@ -7,7 +7,7 @@ import type { Person } from "../person.ts";
 import type { CanaryCourse, PlannedCanary } from "./canary.ts";
 import type { PlannedDrill } from "./drill.ts";
 
-/** Of a plan with one change, which is a merge patch. It is approved with the plan, so the undo needs no votes. */
+/** The planned undo of a plan whose one change is a merge patch. It is approved with the plan, so it needs no votes. */
 export type PlannedEnd = {
   readonly afterMs: number;
   /** Its path in the object. It must hold no secret. */
@@ -33,7 +33,7 @@ export interface TimedChange extends PlannedEnd {
   readonly channelId: string;
   readonly write: "none" | "unsure" | "made";
   readonly endsAt: number;
-  /** From then on the change itself is not sent any more. */
+  /** Once set, the change itself is no longer sent. */
   readonly ending: { readonly at: number; readonly why: string } | null;
   /** The undo is in the audit log, and may have been sent. */
   readonly isUndoing: boolean;

@@ -1,22 +1,25 @@
-// Placeholders: `{{name}}` in the texts of a runbook.
+// Finds and fills the `{{name}}` placeholders in the texts of a runbook.
 import { isJsonObject } from "../json/json.ts";
 
 const placeholder = /\{\{[ \t]*([A-Za-z_][\w-]*)[ \t]*\}\}/g;
 
-/** Go templates close their blocks with these. Like `{{.Name}}`, they are not ours. */
+/** Go templates close their blocks with these keywords. Like `{{.Name}}`, they are not runbook placeholders. */
 export const templateWords: readonly string[] = ["else", "end"];
 
-/** What each run fills in by itself. A parameter named requestedAt is filled in before, so it keeps its value. */
+/** The built-in values of each run. A parameter named requestedAt is filled in earlier, so it keeps its value. */
 export function ownValues(run: string, requestedAt: number): Readonly<Record<string, string>> {
   return { run, requestedAt: new Date(requestedAt).toISOString() };
 }
 
-/** In every text, however deep; not in keys. What is filled in is not read again, and unknown placeholders stay. */
+/**
+ * Fills placeholders in every string at any depth, but not in keys. Filled text is not scanned again, and unknown
+ * placeholders stay.
+ */
 export function fill<T>(value: T, values: Readonly<Record<string, string>>): T {
   return replaced(value, (whole, name) => (Object.hasOwn(values, name) ? (values[name] ?? whole) : whole)) as T;
 }
 
-/** `{{ name }}` as `{{name}}`, which is one word of a command. */
+/** Rewrites `{{ name }}` as `{{name}}`, so that it is one word of a command. */
 export function normalised<T>(value: T): T {
   return replaced(value, (whole, name) => (templateWords.includes(name) ? whole : `{{${name}}}`)) as T;
 }

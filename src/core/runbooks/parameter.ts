@@ -1,23 +1,29 @@
-// One value held to its parameter's schema.
+// Validates and normalises one value against the schema of its runbook parameter.
 import { RE2JS } from "re2js";
 import type { Parameter } from "./runbook.ts";
 
-/** Where the schema names no `maxLength`. */
+/** The limit if the schema has no `maxLength`. */
 const longestText = 1_000;
-/** Values end in shells, paths and PromQL: without `enum` or `pattern`, nothing that means something there. */
+/**
+ * Values end up in shells, paths and PromQL. Without `enum` or `pattern`, no character that is special there is
+ * allowed.
+ */
 const plainWord = /^[A-Za-z0-9._:/@+][A-Za-z0-9._:/@+-]*$/;
-/** Curly quotes too: a command makes straight ones of them. */
+/** Includes curly quotes, because a command turns them into straight ones. */
 const neverInText = /\{\{|["“”„‟«»″\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;
 const decimal = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
-/** One spelling for each value, so that a rule about “0” is not passed by “00”. What is no value of the type stays. */
+/**
+ * Gives each value one spelling, so that “00” can't bypass a rule about “0”. Text that is not of the type is not
+ * converted.
+ */
 export function canonicalValue({ type }: Parameter, text: string): string {
   if (type === "string") return text;
   if (type === "boolean") return text.toLowerCase();
   return decimal.test(text) ? String(Number(text)) : text;
 }
 
-/** Completes “It …”; null where the value is right. */
+/** Returns what is wrong with the value, to complete “It …”, or null if it is valid. */
 export function whyWrong(parameter: Parameter, text: string): string | null {
   const value = canonicalValue(parameter, text);
   const choices = parameter.enum?.map(String);
@@ -45,7 +51,7 @@ function whyWrongText(parameter: Parameter, text: string): string | null {
   return text === "" ? "can't be empty" : "takes only letters, digits and ._:/@+- and can't start with a dash";
 }
 
-/** What RE2 says against a pattern, or null. */
+/** Returns RE2's error for an invalid pattern, or null. */
 export function whyNoPattern(pattern: string): string | null {
   try {
     RE2JS.compile(pattern);

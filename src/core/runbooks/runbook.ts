@@ -1,4 +1,4 @@
-// A runbook as the configuration declares it: parameters, and steps whose texts may hold `{{name}}`.
+// Types for a runbook in the configuration: its parameters, and steps whose texts may hold `{{name}}`.
 
 import type { GroupName } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -8,11 +8,11 @@ import type { RiskKind } from "../policy/risk.ts";
 export interface Runbook {
   readonly name: string;
   readonly title: string;
-  /** As its authors count. Approvals go by the digest. */
+  /** The authors' own version label. Approvals use the digest. */
   readonly version: string;
-  /** Of all that it means. */
+  /** The digest of its whole meaning. */
   readonly digest: Digest;
-  /** From `accounts`: whom clusters see. */
+  /** The account, from `accounts`, that clusters see. */
   readonly account: string;
   /** For steps that name none. */
   readonly cluster: string | null;
@@ -54,10 +54,10 @@ export interface RunbookStep {
   readonly task: Task;
   /** What takes it back after a failure. `undo: auto` is the `undo-of` its own name. */
   readonly undo: Task | null;
-  /** From its turn to its end; of a wait or a metric, beyond the time that it is meant to take. */
+  /** From the step's start to its end. For a wait or a metric, in addition to its planned duration. */
   readonly timeoutMs: number;
   readonly onFailure: "undo" | "stop" | "continue";
-  /** Risks that it may have at its turn, beside those that it has when it is requested. */
+  /** Risks that it may have when it runs, besides those that it has when it is requested. */
   readonly permit: readonly RiskKind[];
   /** `CLUSTER:NAMESPACE/NAME` of a dataset: the step waits until its gate is open. */
   readonly gate?: string;

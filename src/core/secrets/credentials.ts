@@ -1,4 +1,5 @@
-// Credentials in what people type. A match refuses a command, so these shapes are stricter than those that are only redacted.
+// Detects credentials in what people type.
+// A match refuses the command, so these patterns are stricter than those used for redaction.
 import { type Refusal, refuse } from "../refusal.ts";
 import { vendorTokens } from "./vendor-tokens.ts";
 
@@ -26,7 +27,7 @@ const anyShape = new RegExp(
     .join("|"),
 );
 
-/** Their kinds, never their values. */
+/** Returns the kinds of credentials in the text, never their values. */
 export function credentialKinds(text: string): readonly string[] {
   if (!anyShape.test(text)) return [];
   return Object.entries(shapes).flatMap(([kind, shape]) => (shape.test(text) ? [kind] : []));

@@ -1,4 +1,4 @@
-// The start of a long text, redacted without reading all of it.
+// Redacts the start of a long text without reading all of it.
 
 /** Redaction recognises a secret within this many characters of its start. */
 const marginLength = 4_096;

@@ -1,4 +1,4 @@
-// Finds credentials in addresses that are no well-formed URLs with `user:password@`.
+// Finds credentials in addresses that are not well-formed `user:password@` URLs.
 import { isHarmless } from "./secret-names.ts";
 import { matchAt, type Span } from "./secret-spans.ts";
 

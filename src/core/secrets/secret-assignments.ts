@@ -1,5 +1,6 @@
-// Finds values that follow a secret name in a text: flags, variables, ini, properties, YAML, JSON, XML and query strings.
-// The text is read once, word by word. Every look around a word is bounded, and what is found is not read again.
+// Finds the values that follow a secret's name in a text.
+// It covers flags, variables, ini, properties, YAML, JSON, XML and query strings.
+// The text is read once, word by word. Every look around a word is bounded, and a match is not read again.
 import { blockEnd, type Extent, type TextKind, valueAt } from "./secret-extent.ts";
 import {
   certaintyOf,

@@ -1,4 +1,4 @@
-// Finds where a value in a text ends: at its closing quote, its word's end, its line's end, or its block's end.
+// Finds where a secret value in a text ends: at its closing quote, or at the end of its word, line or block.
 import { maskStart } from "./secret-names.ts";
 import { matchAt, nextMatch, type Span } from "./secret-spans.ts";
 

@@ -1,4 +1,4 @@
-// Masks the secrets in an object of any kind: values under secret names, values after secret flags, and secrets inside texts.
+// Masks the secrets in any object: values under secret names or after secret flags, and secrets inside texts.
 import { isJsonObject, type Json, type JsonObject, listAt, mapValues, textAt } from "../json/json.ts";
 import {
   isAboutSecret,

@@ -1,4 +1,4 @@
-// Decides which names promise a secret value, and which values are harmless under any name.
+// Decides which names indicate a secret value, and which values are harmless under any name.
 
 /** Gives the text that is shown in place of a secret. */
 export type Mask = (secret: string, kind: string) => string;

@@ -1,4 +1,5 @@
-// Removes secrets from any text that leaves the process or is kept. `secret-fields.ts` does the same for objects.
+// Redacts secrets in any text that is stored or leaves the process.
+// `secret-fields.ts` does the same for objects.
 import { isJsonObject, type Json } from "../json/json.ts";
 import { addressSpans } from "./secret-addresses.ts";
 import { assignmentSpans } from "./secret-assignments.ts";
@@ -23,7 +24,7 @@ export function maskText(text: string, kind: TextKind, mask: Mask): string {
   return maskSpans(named, optionSpans(named), credentials);
 }
 
-/** For a parser's complaint about a file: it may quote a value without the name that shows it to be a secret. */
+/** Redacts a parser's error about a file. It may quote a value without the name that marks it as a secret. */
 export function withoutSecretsOf(file: string, complaint: string): string {
   const quoted = new Set<string>();
   maskText(file, "config", (secret) => {

@@ -1,4 +1,5 @@
-// Tokens that their issuers mark with a prefix. Text with one is both refused and redacted, so the two can't drift apart.
+// Patterns for vendor tokens with a known prefix.
+// Refusal and redaction share this list, so the two can't drift apart.
 
 export interface VendorToken {
   readonly kind: string;

@@ -4,7 +4,7 @@ import { type ParseArgsConfig, parseArgs } from "node:util";
 /** Their values are lists with commas between, so repeating one adds to the list. */
 const listOptions: readonly string[] = ["--namespaces", "--kinds", "--groups", "--users", "--on-call"];
 
-/** One value for all that an option was given. Throws a usage error, with a code like those of `parseArgs`. */
+/** Merges the values of a repeated option. Throws a usage error, with a code like those of `parseArgs`. */
 export function mergeOptionValues(option: string, values: readonly string[]): string | undefined {
   const distinct = [...new Set(values)];
   if (distinct.length <= 1) return distinct[0];

@@ -1,6 +1,6 @@
-// Names with stars, as policies and mappings write them: linear, and never a regular expression.
+// Matches names against `*` patterns in linear time, without regular expressions.
 
-/** Whether the value fits the pattern, where each `*` stands for any text, also none. Case counts. */
+/** Whether the value matches the pattern, in which each `*` matches any text, even none. Case-sensitive. */
 export function fits(pattern: string, value: string): boolean {
   if (!pattern.includes("*")) return pattern === value;
   const [first = "", ...parts] = pattern.split("*");
@@ -20,7 +20,7 @@ export function fitsAny(patterns: readonly string[], value: string): boolean {
   return patterns.some((pattern) => fits(pattern, value));
 }
 
-/** Whether every value that fits `inner` also fits `outer`; false where that cannot be seen easily. */
+/** Whether every value that matches `inner` also matches `outer`. False if that is not easy to prove. */
 export function covers(outer: string, inner: string): boolean {
   if (outer === inner || outer === "*") return true;
   return inner.includes("*") ? prefixCovers(outer, inner) : fits(outer, inner);

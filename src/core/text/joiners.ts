@@ -1,4 +1,5 @@
-// Joiners that nobody sees and that scripts need: left as typed where they change what is shown, and nowhere else.
+// Matches the invisible Unicode joiners that emoji and some scripts need.
+// Joiners are left as typed only where they change what is shown.
 
 /** One emoji made of several: 👩 + joiner + 💻. */
 const emoji = String.raw`\u{200D}(?<=[\p{Extended_Pictographic}\p{Emoji_Modifier}]\uFE0F?\u{200D})(?=\p{Extended_Pictographic})`;

@@ -1,6 +1,6 @@
-// The nearest of some names to what was typed, for "did you mean".
+// Finds the names closest to what was typed, for "did you mean".
 
-/** Names within a third of their length in edits (swaps count one), nearest first, at most `most`. */
+/** Returns up to `limit` names within a third of their length in edits (a swap counts as one), nearest first. */
 export function nearest(typed: string, names: readonly string[], most = 3): readonly string[] {
   const wanted = typed.toLowerCase();
   return names

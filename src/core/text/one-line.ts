@@ -1,4 +1,4 @@
-// Anybody's text as one line that can be stored and shown: no secrets, and a visible end where it is cut.
+// Turns untrusted text into one redacted line, with an ellipsis if it is cut.
 import { redactedStart } from "../secrets/redacted-start.ts";
 import { redact } from "../secrets/secrets.ts";
 

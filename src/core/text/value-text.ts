@@ -1,8 +1,11 @@
-// A value as people read it: three digits that count, and its unit.
+// Formats a metric value with three significant digits and its unit.
 
 export type Unit = "bytes" | "seconds" | "share" | "";
 
-/** As a metric's name says it; "" where a function took the name away. Source: prometheus.io/docs/practices/naming, “Base units”. */
+/**
+ * Reads the unit from a metric's name; "" if a function removed the name. Source: prometheus.io/docs/practices/naming,
+ * “Base units”.
+ */
 export function unitOf(metric: string): Unit {
   const unit = /_(bytes|seconds|ratio)$/.exec(metric)?.[1];
   return unit === "ratio" ? "share" : unit === "bytes" || unit === "seconds" ? unit : "";

@@ -1,4 +1,4 @@
-// Characters that nobody sees, or that reorder text, written as escapes that everybody sees.
+// Replaces invisible and text-reordering characters with visible escapes.
 
 import { neededJoiner } from "./joiners.ts";
 

@@ -1,10 +1,13 @@
-// Text of programs without what only a terminal understands: colours, titles, moves of the cursor.
+// Strips terminal escape sequences (colours, titles, cursor moves) from a program's output.
 import { stripVTControlCharacters } from "node:util";
 
 const title = "\u001b]";
 const ends = ["\u0007", "\u001b\\", "\u009c"];
 
-/** Node looks for the end of a title through all that follows, anew for each: a log full of them would keep it for minutes. */
+/**
+ * Removes titles first. Node scans the whole rest of the text for the end of each title, which takes minutes on a log
+ * full of them.
+ */
 export function withoutColours(text: string): string {
   const [first = "", ...titled] = text.split(title);
   return [first, ...titled.map(afterTitle)].map((part) => stripVTControlCharacters(part)).join("");

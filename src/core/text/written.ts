@@ -1,4 +1,4 @@
-// Text that people wrote, from the bytes that their editor saved: one reader for every file and every standard input.
+// Decodes UTF-8 or UTF-16 text from files and standard input, and explains bytes that are not text.
 import { isUtf8 } from "node:buffer";
 
 export interface NoText {
@@ -10,7 +10,10 @@ export interface NoText {
   readonly hint: string;
 }
 
-/** UTF-8, or UTF-16 as its mark or its first character tells; every line ends in \n, and there is no byte-order mark. */
+/**
+ * Decodes UTF-8 or UTF-16, detected by the byte-order mark or the first character. The result has LF line ends and no
+ * byte-order mark.
+ */
 export function writtenText(bytes: Uint8Array): string | NoText {
   const encoding = encodingOf(bytes);
   if (encoding === "utf-8" && !isUtf8(bytes)) return whyNoText(bytes);
@@ -28,14 +31,14 @@ export function textOrThrow(bytes: Uint8Array, file: string): string {
   throw new Error(`${file} ${text.says}. ${text.hint}`);
 }
 
-/** A line that a message asks for, as people copy it: the quotation marks around it are the message's. */
+/** Reads a line that a person copied from a message, without the message's quotation marks around it. */
 export function copiedLine(bytes: Uint8Array, file: string): string {
   return textOrThrow(bytes, file)
     .trim()
     .replace(/^["'“„«]\s*|\s*["'”“»]$/g, "");
 }
 
-/** Old ones of Windows and the Mac. */
+/** Converts Windows and old Mac line ends to LF. */
 export function plainLineEnds(text: string): string {
   return text.includes("\r") ? text.replace(/\r\n?/g, "\n") : text;
 }

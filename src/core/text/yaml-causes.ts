@@ -1,4 +1,5 @@
-// What people did where YAML cannot be read, seen in the lines around the place: the parser knows only where it lost its way.
+// Finds the likely mistake behind a YAML syntax error in the lines around it.
+// The parser only knows where it failed.
 
 export interface Cause {
   /** From 0, in the lines that were handed in. */
@@ -8,13 +9,13 @@ export interface Cause {
 }
 
 export type Found = Omit<Cause, "line">;
-/** What a line itself shows, with those above it. */
+/** Detects one kind of mistake in a line, given the lines above it. */
 export type Look = (text: string, above: readonly string[]) => Found | null;
 
 /** Spaces that look like one and are none to YAML, where it looks for one. */
 const otherSpace = /^\s*[^\S\t\n\r ]|:[^\S\t\n\r ]|[^\S\t\n\r ]:/;
 
-/** The line itself comes first, then the next, then the one before. `more`: what only some files hold. */
+/** Checks the line itself, then the next, then the one before. `more` adds detectors for particular files. */
 export function causeNear(lines: readonly string[], line: number, more: readonly Look[] = []): Cause | null {
   for (const look of [tabs, otherSpaces, ...more, indentation, colons, reserved])
     for (const near of [line, line + 1, line - 1]) {

@@ -1,4 +1,4 @@
-// A moment as people type it: with its own offset, or in a zone; always one absolute time or a refusal.
+// Parses a time that a person typed, with an offset or in a time zone, into a timestamp or a refusal.
 import { type Refusal, refuse } from "../refusal.ts";
 
 const pattern =

@@ -1,4 +1,4 @@
-// The system's clocks: the one place that reads them.
+// Implements the clock ports on the system's clocks, which no other file reads.
 import { uptime } from "node:os";
 import type { Clock, MachineClock } from "../ports/clock.ts";
 
@@ -17,7 +17,7 @@ export const systemClock: Clock = {
     }),
 };
 
-/** With the clocks that nobody can set: by them time is carried on, the database's too between two looks at it. */
+/** Adds the clocks that nobody can set. They carry the time forward, also the database's between two readings. */
 export const localClock: MachineClock = {
   ...systemClock,
   monotonic: () => performance.now(),

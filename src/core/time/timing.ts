@@ -1,4 +1,4 @@
-// When a schedule acts.
+// The type for a schedule's timing: cron expression, time zone and undo time.
 
 export interface Timing {
   /** Five fields. */
@@ -7,6 +7,6 @@ export interface Timing {
   readonly zone: string;
   /** Minutes after local midnight at which what it did is undone; null: it stays. */
   readonly backAtMinute: number | null;
-  /** For people, and read back as the same: "weekdays at 01:30 Europe/Berlin until 06:00". */
+  /** The readable form, which parses back to the same: "weekdays at 01:30 Europe/Berlin until 06:00". */
   readonly words: string;
 }

@@ -1,4 +1,4 @@
-// The days of a week as people write them, from Monday, which is 1 to the clock.
+// Short weekday names and their ISO numbers. Monday is 1.
 export const weekdays: readonly string[] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 export function weekdayNumber(day: string): number {

@@ -1,4 +1,4 @@
-// Time zones: what a zone's clocks show at a moment, and the moment at which they show something.
+// Converts between timestamps and local time in IANA time zones, across daylight saving changes.
 
 const clocks = new Map<string, Intl.DateTimeFormat>();
 
@@ -31,17 +31,14 @@ export function zonedAt(ms: number, zone: string): LocalDate & { readonly minute
 }
 
 /**
- * The moment when the zone's clocks show so, in ms; of two such moments, when they go back, the first; null for a time that they
- * skip. Throws RangeError for a zone that does not exist.
+ * Returns the timestamp of a local time, in ms: the first if it occurs twice, and null if the clocks skip it. Throws
+ * RangeError for an unknown zone.
  */
 export function momentOf(date: LocalDate, minute: number, zone: string): number | null {
   return found(wallOf(date, minute), zone).shown;
 }
 
-/**
- * The same for so many minutes after the midnight of a day that is given as its midnight in UTC; a time that the clocks skip is
- * the one an hour later.
- */
+/** Like `momentOf`, for a day given as its UTC midnight. A skipped time becomes the one an hour later. */
 export function momentIn(zone: string, dayUtc: number, minute: number): number {
   const { shown, latest } = found(dayUtc + minute * 60_000, zone);
   return shown ?? latest;
@@ -53,7 +50,10 @@ export function reachedAt(wall: number, zone: string): number {
   return wall - before < at ? wall - before : Math.max(at, wall - after);
 }
 
-/** The moment from which on they show no earlier time any more: of a time that comes twice, the end of the second coming. */
+/**
+ * The moment after which the zone's clocks never show an earlier time. For a repeated time, the end of its second
+ * occurrence.
+ */
 export function passedAt(wall: number, zone: string): number {
   const { before, after, at } = changeNear(wall, zone);
   return wall - after > at ? wall - after : Math.min(at, wall - before);

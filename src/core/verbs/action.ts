@@ -1,4 +1,4 @@
-// An action: one verb as one value. Reads give an answer; changes give a plan and change nothing.
+// Defines a verb as one value (an action). A read returns an answer; a change returns a plan and changes nothing.
 
 import type { Message } from "../messages/message.ts";
 import type { Ports } from "../ports/index.ts";
@@ -11,7 +11,9 @@ import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-tra
 
 export type PortName = keyof Ports;
 
-/** What calls take in a cluster, as RBAC says it; `listed` stands for whatever kinds the admin lets the verb work on. */
+/**
+ * The RBAC rights that a verb's calls need. `listed` stands for the kinds that the admin allows the verb to work on.
+ */
 export type AccessRule =
   | {
       readonly group: string;
@@ -19,13 +21,14 @@ export type AccessRule =
       readonly subresource?: string;
       readonly verbs: readonly string[];
       /**
-       * Absent: where approvals give rights. `cluster`: for kinds that are in no namespace, such as nodes. `accounts`: only where grants'
-       * service accounts stand. `grants`: on the whole cluster, and only where the catalogue has a role for it.
+       * Absent: wherever approvals give rights. `cluster`: for cluster-scoped kinds such as nodes. `accounts`: only in
+       * the namespace of the grants' service accounts. `grants`: cluster-wide, and only if the catalogue has a
+       * cluster-wide role.
        */
       readonly in?: "cluster" | "accounts" | "grants";
     }
   | { readonly listed: true; readonly verbs: readonly string[] }
-  /** The roles of the catalogue, by name: whoever binds a role must hold it or may `bind` it. */
+  /** The catalogue's roles, by name. To bind a role, the caller must hold it or have the right to `bind` it. */
   | { readonly granted: true; readonly verbs: readonly string[] };
 
 interface Described<P extends Params, N extends PortName> {
@@ -45,66 +48,69 @@ export interface ReadAction<P extends Params, N extends PortName, F> extends Des
   /** Reads the world, changes nothing. */
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<F | Refusal>;
   /**
-   * What it looks at, where its targets and its `cluster` and `namespace` do not say so: the policy is asked about these. Before that
-   * nothing may be read but which clusters and kinds there are, and what was handed in.
+   * Lists what the verb reads, if its targets, `cluster` and `namespace` don't show that. The policy is asked about
+   * these. Until then the verb may read only its input and the lists of clusters and kinds.
    */
   readonly looksAt?: (ports: Pick<Ports, N>, args: ArgsOf<P>) => Promise<readonly (Target | SystemPlace)[] | Refusal>;
   /** Pure. */
   readonly answer: (facts: F, args: ArgsOf<P>, asking: Asking) => Message | Refusal;
   /**
-   * The answer when it is ready without waiting (from caches), so that it can travel in the acknowledgement itself;
-   * null when it is not.
+   * Returns the answer from caches, so that it can be sent in the acknowledgement itself. null if that would need
+   * waiting.
    */
   readonly ready?: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Message | Refusal | null;
-  /** As a change's. */
+  /** See `ChangeAction.settle`. */
   readonly settle?: (typed: Typed, said: Said) => Typed | Refusal;
 }
 
 export interface ChangeAction<P extends Params, N extends PortName, F> extends Described<P, N>, ChangeTraits {
   readonly kind: "change";
-  /** Version of what the verb means; part of the digest. */
+  /** The version of the verb's meaning. It is part of the digest. */
   readonly schema: number;
   /**
-   * All that the calls of its plans take in clusters, and the bump of an object's version by which recovery makes sure that
-   * nothing lands late: what `countersign rbac` binds to the verb's approved group. None: it writes to no cluster.
+   * All rights that its plans need in clusters, including the version bump with which recovery stops late writes.
+   * `countersign rbac` binds them to the verb's approved group. None: it writes to no cluster.
    */
   readonly access?: readonly AccessRule[];
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<F | Refusal>;
   /**
-   * Pure: the same facts, arguments and request time give the same draft. What it names is written by dispatch exactly as it
-   * stands, guarded by the versions that were read, verified by its goals; no verb writes by itself.
+   * Pure: the same facts, arguments and request time give the same draft. No verb writes by itself. Dispatch sends the
+   * draft's calls unchanged, guards them with the versions that were read, and verifies the goals.
    */
   readonly decide: (facts: F, args: ArgsOf<P>, asking: Asking) => Draft | Refusal;
   /**
-   * Pure: what was typed, made so that it means the same whenever and for whomever it is read again; “18:00” becomes a moment.
-   * What comes back is what is stored and planned from. Absent: as typed.
+   * Pure. Normalizes the typed arguments so that they mean the same at any time and for anybody: “18:00” becomes a
+   * timestamp. The result is stored and planned from. Absent: they stay as typed.
    */
   readonly settle?: (typed: Typed, said: Said) => Typed | Refusal;
   /** Opened where `observe` refuses with `missing-argument`. */
   readonly form?: OwnAction<P, N>["form"];
 }
 
-/** What a command's words may depend on besides themselves. */
+/** The context that a command's arguments may depend on. */
 export interface Said {
   readonly now: number;
   /** IANA zone of the person. */
   readonly zone: string;
-  /** `--cluster` and `--namespace`, where they are no parameters of the verb's own. */
+  /** `--cluster` and `--namespace`, if they are not parameters of the verb itself. */
   readonly cluster: string | null;
   readonly namespace: string | null;
 }
 
-/** A verb about the bot's own requests, which needs no plan: it is recorded and done at once. */
+/** A verb about the bot's own requests. It needs no plan: it is audited and runs at once. */
 export interface OwnAction<P extends Params, N extends PortName> extends Described<P, N>, OwnTraits {
   readonly kind: "own";
-  /** It gives somebody a right: a button alone does not do it, since its value can be anybody's who holds the bot's token. */
+  /**
+   * The verb gives somebody a right, so a button alone can't run it. Anybody with the bot's token can forge a button's
+   * value.
+   */
   readonly typedOnly?: true;
-  /** Asks for its param of place `document` where none came along. */
+  /** The form that asks for the `document` parameter if the command came without one. */
   readonly documentForm?: Omit<OwnForm, "text">;
   readonly run: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<Message | Refusal>;
   /**
-   * What must be typed into a form before `run`: the verb runs only from its submission, which brings the params of place
-   * `field`. Changes nothing. Absent, or null: it runs as it is typed.
+   * Returns the form that must be submitted before `run`; the submission supplies the `field` parameters. Changes
+   * nothing. Absent or null: the verb runs as typed.
    */
   readonly form?: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<OwnForm | Refusal | null>;
 }
@@ -120,16 +126,19 @@ export interface AlsoTyped {
 export type OwnForm = Omit<Form, "verb">;
 
 /**
- * An action of any parameters, ports and facts, as registries hold them. The members are methods here so that each
- * action is assignable; only `dispatch` calls them, always with what the action's own params and needs say.
+ * An action with any parameters, ports and facts, as registries hold it. The members are methods so that every action
+ * is assignable. Only `dispatch` calls them, always with the action's own params and needs.
  */
 export interface AnyAction extends VerbTraits {
   readonly kind: "read" | "change" | "own";
-  /** The outside system that it is of; absent for the bot's own verbs. */
+  /** The outside system that it belongs to. Absent for the bot's own verbs. */
   readonly system?: string;
-  /** Of the bot's own: those of which it asks whichever is configured. `jaeger traces` is `traces --system jaeger`. */
+  /**
+   * For one of the bot's own verbs: the systems that it can query, if configured. `jaeger traces` is `traces --system
+   * jaeger`.
+   */
   readonly asks?: readonly string[];
-  /** Other spellings of it, which hold where its system is configured. Rules and the audit log know it by its name alone. */
+  /** Aliases that apply if its system is configured. Rules and the audit log use only its name. */
   readonly alsoTyped?: AlsoTyped;
   /** The title of its group. */
   readonly group?: string;

@@ -1,4 +1,4 @@
-// A routine check: what it is handed, and what it reports.
+// The interface of a routine check: its inputs and its findings.
 
 import type { Person } from "../person.ts";
 import type { Ports } from "../ports/index.ts";
@@ -20,7 +20,7 @@ export const checkNeeds = [
 ] as const;
 
 export interface Checking {
-  /** With the asker's rights. The check itself asks the policy, by `checks.denies`. */
+  /** These act with the requester's rights. The check itself asks the policy, with `checks.denies`. */
   readonly ports: Pick<Ports, (typeof checkNeeds)[number]>;
   readonly target: Exclude<Target, { readonly kind: "object" }>;
   readonly person: Person;
@@ -43,11 +43,11 @@ export interface Problem {
   readonly says: string;
   /** Something is broken now. These come first. */
   readonly isFailing?: boolean;
-  /** The kind of trouble, without figures. A known finding is new again when this changes. */
+  /** The kind of problem, without figures. A known finding counts as new when this changes. */
   readonly how?: string;
-  /** The most useful read, where no change mends it. */
+  /** The command that fixes it, or the most useful read if no change does. */
   readonly mend: Mend;
-  /** Where no verb mends it: what to do, and the command for it if there is one. */
+  /** If no verb fixes it: what to do by hand, and the command for that if there is one. */
   readonly byHand?: ByHand;
 }
 

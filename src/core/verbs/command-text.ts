@@ -1,7 +1,9 @@
-// Commands inside our sentences: written `/ops restart shop/checkout`, in backticks, whatever the slash command is called here.
+// Finds and rewrites the commands in the bot's messages.
+// The source always writes them as `/ops restart shop/checkout`, in backticks, whatever the configured slash command
+// is.
 import { code, type Text } from "../messages/message.ts";
 
-/** A sentence of ours as text: each command in backticks becomes code, without its backticks. */
+/** Converts one of the bot's sentences to `Text`. Each command in backticks becomes a code span. */
 export function sentence(text: string): Text {
   return text.split(/`(\/ops [^`\n]+)`/u).map((piece, index) => (index % 2 === 0 ? piece : code(piece)));
 }
@@ -11,7 +13,7 @@ export function commandsIn(text: string): readonly string[] {
   return [...text.matchAll(/`\/ops ([^`\n]+)`/gu)].flatMap(([, command]) => (command === undefined ? [] : [command]));
 }
 
-/** "`/ops restart a` or `/ops restart b`", as a sentence names them. */
+/** Joins commands as "`/ops restart a` or `/ops restart b`". */
 export function orCommands(commands: readonly string[]): string {
   return commands.map((command) => `\`/ops ${command}\``).join(" or ");
 }
@@ -19,11 +21,11 @@ export function orCommands(commands: readonly string[]): string {
 /** In backticks, or the whole text of a code span. */
 const ours = /(^|`)\/ops (?=[a-z])/gu;
 
-/** The same text with its commands as people type them at one place: `/deploy restart …`, or `!restart …` in a thread. */
+/** Replaces `/ops` with the prefix that people type there: `/deploy restart …`, or `!restart …` in a thread. */
 export function commandsAs(text: string, start: string): string {
   return text.includes("/ops ") ? text.replace(ours, (_, before: string) => `${before}${start}`) : text;
 }
 
-/** A command of the bot's own, as Slack would send it: `a < b > c` is no link. */
+/** Escapes one of the bot's own commands as Slack would, so that `a < b > c` is not read as a link. */
 export const escapedText = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");

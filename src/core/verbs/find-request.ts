@@ -1,4 +1,4 @@
-// Requests by id, as typed: or a refusal that says how to find one.
+// Parses a request id and finds the request, or refuses with a hint on how to list requests.
 import { parseRequestId, type RequestId } from "../ids.ts";
 import type { PrunedRequest } from "../ports/pruning.ts";
 import type { Requests } from "../ports/requests.ts";
@@ -17,7 +17,7 @@ export async function findRequest(requests: Requests, id: RequestId): Promise<Re
   );
 }
 
-/** What it was, when its words went, and where they are. */
+/** Says what a pruned request was, when its content was deleted, and where the archive copy is. */
 export function prunedRefusal(left: PrunedRequest): Refusal {
   const { id, verb, state, createdAt, endedAt, prunedAt, record, archive } = left;
   const ended = endedAt === null ? "" : `, ended on ${dayOf(endedAt)}`;

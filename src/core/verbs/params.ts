@@ -1,12 +1,12 @@
-// What a verb takes: each parameter knows how to read itself, its usage line and its place in help and modals.
+// Defines the parameters of verbs: how each is parsed, and how it appears in usage lines, help and forms.
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";
 import { isRefusal, refuse } from "../refusal.ts";
 
 /**
- * Where a parameter stands: `word` in order, `rest` all words that are left, `flag` as --name VALUE, `switch` as --name,
- * `document` a manifest from a file, a snippet or a form, `target` a word that dispatch resolves to one object, `field` what only
- * the verb's own form asks for, and nobody types into a command.
+ * A verb's parameter. `place` is `word` (positional), `rest` (all remaining words), `flag` (--name VALUE), `switch`
+ * (--name), `document` (a manifest from a file, snippet or form), `target` (a word that dispatch resolves to one
+ * object) or `field` (only in the verb's own form).
  */
 export interface Param<T> {
   readonly place: "word" | "rest" | "flag" | "switch" | "document" | "target" | "field";
@@ -14,19 +14,22 @@ export interface Param<T> {
   /** In capitals as in kubectl's help, e.g. `TARGET`, `N`, `DURATION`. */
   readonly usage: string;
   readonly summary: string;
-  /** The value of what was typed; `undefined` where an optional one was left out. */
+  /** Parses the typed text, which is `undefined` if an optional parameter was left out. */
   readonly read: (text: string | undefined) => T | Refusal;
-  /** The word that people say before it: `on TARGET`, `for DURATION`. It says which parameter is meant, wherever it stands. */
+  /** The keyword before it, as in `on TARGET` or `for DURATION`. It identifies the parameter in any position. */
   readonly after?: string;
   /** For `rest`: a text in another language, such as PromQL, whose quotes, spaces and single dashes are its own. */
   readonly isAsTyped?: true;
-  /** For `rest`: people's own words, in which only the verb's own flags are flags. */
+  /** For `rest`: free text, in which only the verb's own flags count as flags. */
   readonly isProse?: true;
   /** For `rest`: KEY=VALUE words. A value with a space keeps its quotes, so that it is never taken for two. */
   readonly isPairs?: true;
-  /** For a word: taken, as `read` spells it, only where it is the only word and right. Any other words are too many. */
+  /**
+   * For a word: it is accepted, as `read` spells it, only if it is valid and the only word. Any other words are too
+   * many.
+   */
   readonly isAlone?: true;
-  /** For a flag: a first word that looks so is its value. */
+  /** For a flag: a first word that matches this pattern is its value. */
   readonly bare?: RegExp;
   /** For a flag: its value is a list with commas between, so repeating it adds to the list. */
   readonly isList?: true;
@@ -41,17 +44,20 @@ export interface TargetSpec {
   readonly kinds: readonly string[];
   /** Further kinds, tried only if no object of `kinds` has the name. Without `kinds`: if no workload has it. */
   readonly otherwise?: readonly string[];
-  /** Whether a namespace or a cluster alone is a target too; `place`: only such a one, which the asker need not be able to see. */
+  /**
+   * `object-or-scope` also accepts a namespace or a cluster. `place` accepts only those, and the requester need not be
+   * able to see them.
+   */
   readonly scope: "object" | "object-or-scope" | "place";
-  /** Left out it is everything, wherever it is said; else what the channel or the thread is about. */
+  /** If omitted, the target is everything. Without this flag it defaults to the subject of the channel or thread. */
   readonly isTypedOnly?: true;
   /** A pod that is no longer there is a target too, with no uid. */
   readonly mayBeGone?: true;
   /** In `staging/checkout`, the first part may be a cluster as well as a namespace. */
   readonly mayBeginWithCluster?: true;
-  /** The parameter, a text as it is typed, whose last word it is where that names one; in quotes all is text. */
+  /** Names a raw-text parameter whose last word is this target, if that word names one. Quoted text stays text. */
   readonly endsText?: string;
-  /** The parameter, a text in another language, after which it stands where that is one plain word: `errors checkout`. */
+  /** Names a parameter in another language. If that is one plain word, this target follows it: `errors checkout`. */
   readonly afterName?: string;
 }
 
@@ -103,7 +109,7 @@ export const optionalWordOf = <T>(words: Words, reader: Reader<T>): Param<T | un
   optional("word", words, reader);
 export const rest = (words: Words): Param<string> => needed("rest", words, asIs);
 export const optionalRest = (words: Words): Param<string | undefined> => optional("rest", words, asIs);
-/** All that is left, as it was typed; only the verb's own `--flags` are taken out. */
+/** Takes the rest of the command as typed. Only the verb's own `--flags` are removed. */
 export const asTyped = (words: Words): Param<string> => ({ ...needed("rest", words, asIs), isAsTyped: true });
 export const optionalAsTyped = (words: Words): Param<string | undefined> => ({
   ...optionalRest(words),
@@ -153,7 +159,7 @@ export function field(summary: string): Param<string | undefined> {
   return optional("field", { usage: "", summary }, asIs);
 }
 
-/** A target as dispatch resolved it; `read` sees the full name only to keep it, resolution is dispatch's. */
+/** A target that dispatch resolves to one object. Its `read` must not be called. */
 export function target(spec: TargetSpec & { readonly summary: string }): Param<ObjectRef> {
   return resolved<ObjectRef>(spec, false);
 }
@@ -170,7 +176,7 @@ interface ScopeWords {
   readonly kinds?: readonly string[];
 }
 
-/** A namespace or a cluster, for who asks for access there. */
+/** A namespace or a cluster in which somebody requests access. */
 export function place(spec: { readonly summary: string }): Param<Target> {
   return resolved<Target>({ kinds: [], scope: "place", summary: spec.summary }, true);
 }
@@ -196,7 +202,7 @@ function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional
   };
 }
 
-/** The parameter with the word before it that people say: `said("for", …)` is read from `for 2h`. */
+/** Adds a keyword before the parameter: `withKeyword("for", …)` is read from `for 2h`. */
 export function said<T>(word: string, param: Param<T>): Param<T> {
   return { ...param, after: word };
 }
@@ -214,7 +220,7 @@ export function readDuration(text: string): number | Refusal {
   return Number(match[1]) * unitMs[unit as keyof typeof unitMs];
 }
 
-/** The same reader, whose refusals end with a whole command that is right. */
+/** Wraps a reader so that its refusals end with a valid example command. */
 export function withExample<T>(command: string, read: (text: string) => T | Refusal): (text: string) => T | Refusal {
   return (text) => {
     const value = read(text);
@@ -222,7 +228,9 @@ export function withExample<T>(command: string, read: (text: string) => T | Refu
   };
 }
 
-/** One word that `readDuration` reads back as the same: whole hours, else whole minutes, else seconds. */
+/**
+ * Formats a duration as one argument that `readDuration` parses back: whole hours, else whole minutes, else seconds.
+ */
 export function durationWord(ms: number): string {
   const unit = (["h", "m"] as const).find((one) => ms % unitMs[one] === 0) ?? "s";
   return `${Math.floor(ms / unitMs[unit])}${unit}`;

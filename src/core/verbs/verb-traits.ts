@@ -1,4 +1,4 @@
-// What each verb must say about itself, because no plan shows it. The policy reads it through `Policy.verbs`.
+// The traits that each verb declares because no plan shows them. The policy reads them through `Policy.verbs`.
 
 /** What can give a command besides a person. A verb that does not list one is refused to it. */
 export type Automation = "agents" | "runbooks" | "schedules";

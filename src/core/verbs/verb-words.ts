@@ -1,4 +1,5 @@
-// What people type for a verb, where policies, stored requests and the log know it by an older name. Both are understood.
+// Maps between the word that people type for a verb and its older name in policies, requests and the audit log.
+// Both are accepted.
 
 const words: ReadonlyMap<string, string> = new Map([
   ["temp", "temporary"],
@@ -15,6 +16,6 @@ export const verbWord = (name: string): string => words.get(name) ?? name;
 export const verbNamed = (word: string): string =>
   [...words].find(([, typed]) => typed === word)?.[0] ?? word.replace(/^follow-up(?=s?$)/, "followup");
 
-/** The words that people are told of. */
+/** Returns the verb words that are shown to people, without replaced verbs. */
 export const toldWords = (names: Iterable<string>): readonly string[] =>
   [...names].filter((name) => !isReplaced(name)).map(verbWord);

@@ -15,7 +15,7 @@ export function alertSources({ systems }: Pick<Deps, "systems">): readonly (Aler
     .flatMap(({ key, signals: { source } }) => (source === undefined ? [] : [{ ...source, key }]));
 }
 
-/** Why the alert of this name is not known to fire now, to follow "but"; null while it is. */
+/** Returns why this alert is not known to be firing, as a clause to follow "but". Null while it fires. */
 export async function whyNotFiring(
   deps: Pick<Deps, "systems" | "clock" | "store">,
   { id, truncatedGroups = [] }: Incident,

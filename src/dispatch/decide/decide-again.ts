@@ -1,4 +1,4 @@
-// The policy's word on a stored request as of now.
+// Asks the policy again about a stored request, with current facts.
 
 import { withVotesOf } from "../../approvals/policy/steps.ts";
 import type { Decision } from "../../core/policy/policy.ts";
@@ -14,7 +14,9 @@ import { decideNow, type Through } from "./decide-now.ts";
 import { requesterOf } from "./requester.ts";
 import { requestedIn, withIncidents } from "./with-incidents.ts";
 
-/** The requester as they are now: whoever left, or lost the group that let them ask, starts nothing any more. */
+/**
+ * Uses the requester's current identity: a person who has left, or lost the group that let them ask, starts nothing.
+ */
 export async function decideAgain(
   deps: Deps,
   request: Request,

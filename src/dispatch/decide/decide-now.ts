@@ -1,4 +1,4 @@
-// The policy's word as of now, with the freezes that people have set in it: the one way in which changes are decided.
+// Asks the current policy, including the freezes that people set. All changes are decided this way.
 
 import { withFreezes } from "../../approvals/freezes/set-freezes.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
@@ -13,7 +13,7 @@ export interface Through {
   readonly throughFreezes?: boolean;
 }
 
-/** Refuses with `freezes-unknown` when it can't be known what is frozen. What no freeze can stop is decided without asking. */
+/** Refuses with `freezes-unknown` if the freezes can't be read. They are not read for what no freeze can stop. */
 export async function decideNow(deps: Deps, question: Question, how: Through = {}): Promise<Decision | Refusal> {
   const asked = question.incidents === undefined ? await withIncidents(deps, question) : question;
   if (isRefusal(asked)) return asked;

@@ -1,15 +1,15 @@
-// What somebody reads whose command the policy denies, and what to type next.
+// Builds the refusal for a command that the policy denies, with a hint on what to type next.
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 export interface Of {
-  /** What can-i explains. */
+  /** The verb to pass to `can-i`. */
   readonly verb: string;
   /** The target in full, for can-i. */
   readonly on?: string | undefined;
-  /** Stands before the reason, such as the plan's title. */
+  /** Text to put before the reason, such as the plan's title. */
   readonly about?: string | undefined;
-  /** People sign in here, and this one has not: what their groups would let them do is known after that only. */
+  /** Sign-in is configured and this person has not signed in, so their groups are unknown. */
   readonly isUnlinked?: boolean;
   /** A command that asks for less, which other rules may allow. */
   readonly narrower?: string | undefined;

@@ -1,4 +1,4 @@
-// What each freeze stops at one place: every verb that changes something is asked about as the bot itself would ask.
+// Lists the verbs that each freeze blocks at a target, by simulating the policy question of every changing verb.
 import { frozenBy, withFreezes } from "../../approvals/freezes/set-freezes.ts";
 import type { Question } from "../../core/policy/policy.ts";
 import type { FreezeTimes, FrozenThere } from "../../core/ports/freezes.ts";

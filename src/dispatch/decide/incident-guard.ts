@@ -38,7 +38,10 @@ export function powersKey({ id, state, severity, severityBy, service }: Incident
   return JSON.stringify([id, state, severity, severityBy, service]);
 }
 
-/** Call it before deciding, and its answer in the transaction that claims: nothing starts on incidents that changed in between. */
+/**
+ * Call this before deciding, and call the returned function in the claim's transaction. Nothing then starts if
+ * incidents changed in between.
+ */
 export async function incidentGuard(
   deps: Pick<Deps, "policy" | "store">,
   { endsWith }: Pick<Request, "endsWith">,

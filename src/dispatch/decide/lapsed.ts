@@ -1,4 +1,4 @@
-// Whoever's groups are too old sees without them, and is told so: less than there is must not look like all there is.
+// Warns a person whose groups have expired that an answer may be incomplete without them.
 
 import type { Message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
@@ -9,7 +9,7 @@ import type { Deps } from "../deps.ts";
 
 const says = "Your groups have expired, so this answer is without them. To refresh them: `/ops login`";
 
-/** What a verb that looks at clusters answered, with a line about the groups that did not count. */
+/** Adds the warning to the answer of a verb that reads clusters. */
 export function withLapsedNote<A extends Message | Refusal>(
   deps: Pick<Deps, "config">,
   answer: A,

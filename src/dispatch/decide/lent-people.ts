@@ -1,4 +1,4 @@
-// People as they are, with what others lent them, counted out anew at every look.
+// Wraps `People` to add the groups that others have delegated to a person, computed on every lookup.
 
 import type { GroupName } from "../../core/ids.ts";
 import { isHuman, type Loan, type Person, refOf } from "../../core/person.ts";
@@ -14,8 +14,8 @@ export interface Lending {
 }
 
 /**
- * `people` are those of the directory and the sign-in: their groups are their own, so that nothing lent is ever lent on. Where it
- * can't be known who the delegator is now, it is not known what the delegate may, and the look is refused.
+ * `people` must give only a person's own groups, from the directory and the sign-in, so that nothing is delegated
+ * twice. A lookup is refused while the delegator can't be looked up, because the delegate's rights are then unknown.
  */
 export function lentPeople(people: People, { store, clock }: Lending): People {
   const inForce = async (): Promise<readonly Delegation[]> => {

@@ -1,10 +1,10 @@
-// Right before something is done that cannot be undone, nobody counts by what was known of them minutes ago.
+// Clears the cached identities of everybody involved in a request, right before an irreversible step.
 import { groupsOf } from "../../approvals/quorum/quorum.ts";
 import { type Request, standingGlass } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { votersOf } from "./standings.ts";
 
-/** Who asked, who gains by it, who voted or broke the glass, and the groups by which they may. */
+/** Covers the requester, the beneficiary, the voters, the user of break-glass, and the groups that entitle them. */
 export function lookAfresh({ people, policy }: Pick<Deps, "people" | "policy">, request: Request): void {
   const { requirement, requester, beneficiary, rules } = request;
   const { rules: all, breakGlass } = policy();

@@ -1,4 +1,4 @@
-// Whom no rule lets use a verb anywhere is told so before anything is looked for.
+// Refuses a verb before any lookup if no policy rule could ever allow it to this person.
 import { mayBeAskedFor, mayEver } from "../../approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { accountCannot } from "../../core/account.ts";
@@ -10,8 +10,8 @@ import type { Deps } from "../deps.ts";
 import { denied } from "./denied.ts";
 
 /**
- * null where a rule could let them, now or once they have signed in. Else neither names that are alike, nor what an object already
- * is, nor a plan is theirs to see, though the bot could see it.
+ * Returns null if a rule could allow it, now or after sign-in. Otherwise the person must not see similar names, an
+ * object's state or a plan, even though the bot could.
  */
 export function whyNeverLet(
   { policy: inForce, clock }: Pick<Deps, "policy" | "clock">,

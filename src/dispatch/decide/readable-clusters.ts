@@ -1,4 +1,4 @@
-// The clusters as a read may use them: what a rule denies to `get`, `describe` or `events` is refused to it as well.
+// Wraps clusters so that no read returns what a policy rule denies to `get`, `describe` or `events`.
 import { fitsAny } from "../../approvals/policy/glob.ts";
 import { asGet } from "../../approvals/policy/implied.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
@@ -13,7 +13,7 @@ import type { Deps } from "../deps.ts";
 
 type Deciding = Pick<Deps, "policy" | "clock">;
 
-/** The refusal, where a rule denies one of these reads. A missing rule denies nothing: the verb that asks has its own. */
+/** Refuses if a rule denies one of these reads. A missing rule denies nothing: the calling verb has its own rule. */
 export function deniedRead({ policy, clock }: Deciding, person: Person, reads: readonly Implied[]): Refusal | null {
   for (const read of reads) {
     const asked = { who: askerOf(person), risks: [], dryRun: false, now: clock.now() };

@@ -1,4 +1,4 @@
-// The outside systems of which a verb may tell this person, where it asks several by itself.
+// Filters the outside systems that a verb queries by itself down to those that the person may read.
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { questionOf } from "../../approvals/policy/question.ts";
 import type { Person } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// Who a request is decided for and made as, now.
+// Looks up the current identity of a requester, for policy decisions and for calls to clusters.
 
 import { agentIn, type Person, type PersonRef } from "../../core/person.ts";
 import type { Under } from "../../core/records/request.ts";
@@ -9,8 +9,8 @@ import type { Deps } from "../deps.ts";
 type Knowing = Pick<Deps, "people" | "inForce">;
 
 /**
- * Of a step the policy sees the requester, and clusters see the account. A sign-in grows old overnight, so the groups of the last
- * one count; whoever has left, or signed out, is refused as ever. What an agent proposed stays the agent's.
+ * For a step, the policy sees the requester and clusters see the account. A sign-in expires overnight, so the groups of
+ * the last one count. A person who has left or signed out is still refused. An agent's proposal stays the agent's.
  */
 export async function requesterOf(
   deps: Knowing,

@@ -1,11 +1,11 @@
-// Is what a request was decided by still what was accepted last? Asked within the transaction that claims it.
+// Checks, in the transaction that claims a request, that the policy that decided it is still the latest.
 import { isJsonObject, numberAt } from "../../core/json/json.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 /**
- * `since`: of the policy in force before it was decided. This process and other replicas hear of an accepted policy a moment after
- * it is stored; what was decided in that moment is decided again, and nothing starts under a policy that is over.
+ * `since` identifies the policy that was in force before the decision. Replicas learn of an accepted policy a moment
+ * after it is stored. A request decided in that moment is decided again, so nothing starts under a replaced policy.
  */
 export async function whyNotUnder(since: number | null, tx: Pick<Tx, "settings">): Promise<Refusal | null> {
   const stored = await tx.settings.get("policy");

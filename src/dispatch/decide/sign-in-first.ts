@@ -1,4 +1,4 @@
-// Whoever is refused only because they have not signed in reads that first, and what to type.
+// Rewrites a refusal to start with the sign-in hint if a missing sign-in may be its cause.
 import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
@@ -10,12 +10,15 @@ export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId:
   if (isRefusal(person) || person.subject !== null || person.link !== undefined) return reply;
   const { code, message, hint, choices } = reply.refusal;
   const says = "You are not signed in. Type `/ops login`, then try again.";
-  // Rights of one's own come with the sign-in: nobody is sent to ask for them before.
+  // A person's own rights come with the sign-in, so the hint to ask for rights is left out.
   const why = code === "cluster-forbids" ? message : `${message} ${hint}`;
   return { kind: "refusal", refusal: refuse("not-linked", says, why, choices) };
 }
 
-/** A cluster that knows people by their sign-in lets others see little; what somebody else has to do is theirs. */
+/**
+ * A cluster that impersonates shows little to people who are not signed in. `byOthers` means that somebody else must
+ * act.
+ */
 function mayBeWhy({ config }: Pick<Deps, "config">, { code, byOthers }: Refusal): boolean {
   if (config.identity === null || byOthers === true) return false;
   if (code === "not-linked") return true;

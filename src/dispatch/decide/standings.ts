@@ -1,4 +1,4 @@
-// Who people are now: the standings of those who voted, and everybody who could countersign.
+// Looks up the current eligibility of a request's voters, and of everybody who could approve it.
 
 import { type Standing as LifeStanding, standingOf } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
@@ -16,13 +16,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 export interface Looked {
   readonly standings: ReadonlyMap<HumanId, LifeStanding>;
-  /** Everybody who was asked about, found or not. */
+  /** Everybody who was looked up, found or not. */
   readonly userIds: ReadonlySet<string>;
-  /** Somebody of whom it could not be known who they are now: what depends on them waits. */
+  /** Set if somebody's identity could not be looked up. Whatever depends on them must wait. */
   readonly unknown: Refusal | null;
 }
 
-/** Of everybody whose vote stands, and `alsoUserId`. Whoever is no member any more is left out, and so does not count. */
+/** Looks up everybody with a standing vote, and `alsoUserId`. Former members are left out, so they do not count. */
 export async function lookAt(people: People, request: Request, alsoUserId?: string): Promise<Looked> {
   const userIds = new Set(votersOf(request));
   if (alsoUserId !== undefined) userIds.add(alsoUserId);
@@ -36,7 +36,7 @@ export async function lookAt(people: People, request: Request, alsoUserId?: stri
   return { standings, userIds, unknown };
 }
 
-/** Who has linked their account since voting is another human by id, and the vote still theirs: it counts once. */
+/** Linking an account after voting changes a person's id. The vote stays theirs and counts once. */
 function idsIn(request: Request, person: Person): ReadonlySet<HumanId> {
   const own = standingVotes(request).filter(
     ({ voter, human }) => voter.userId === person.account.userId && isHuman(person, human),
@@ -75,10 +75,10 @@ interface Found extends Pick<Candidate, "alsoKnownAs"> {
   lapsedGroups?: GroupName[];
 }
 
-/** Where nothing is asked of how people are known, nobody is looked up for it. */
+/** Used if the requirement asks for no assurance, so that nobody is looked up for it. */
 const unasked = { weakGroups: [], assurance: "none", heardAt: null } as const;
 
-/** Whoever can't be looked up now is known by nothing, and so is not shown as one who could. */
+/** A person who can't be looked up has no assurance, and so is not shown as a possible approver. */
 async function surely(
   people: People,
   member: Pick<Candidate, "person" | "groups" | "lapsedGroups" | "alsoKnownAs">,
@@ -89,8 +89,8 @@ async function surely(
 }
 
 /**
- * Everybody whose vote could count or does: of the groups that are asked, those who have voted, and `also`. Where anybody may
- * vote, voters are of no group that the requirement names.
+ * Lists the members of the required groups, those who have voted, and `also`. Where anybody may vote, voters are in no
+ * group that the requirement names.
  */
 export async function candidatesOf(
   people: People,
@@ -111,7 +111,7 @@ export async function candidatesOf(
   return [...known.values()];
 }
 
-/** Everybody who could ever vote: whoever only has to sign in anew can. */
+/** Lists everybody who could ever vote, including those who only have to sign in again. */
 export async function votersFor(people: People, requirement: Requirement): Promise<readonly Voter[] | Refusal> {
   const candidates = await candidatesFor(people, requirement);
   if (isRefusal(candidates)) return candidates;
@@ -122,7 +122,7 @@ export async function votersFor(people: People, requirement: Requirement): Promi
 }
 
 /**
- * What is missing and who could give it, `also` among them if they could; without anybody's names where the directory is away.
+ * Returns the missing approvals and who could give them, including `also`. Names nobody while the directory is down.
  */
 export async function waitingOf(
   people: People,
@@ -138,7 +138,10 @@ export async function waitingOf(
   return { missing: waiting.says, eligible: waiting.eligible.map(({ userId, name }) => ({ userId, name })) };
 }
 
-/** Before anything is asked: of the needed groups, those whose vote would count; never the asker's, nor of whoever gains by it. */
+/**
+ * Before a request exists, lists the members of the required groups whose vote would count. The requester and the
+ * beneficiary are excluded.
+ */
 export async function couldCountersign(
   people: People,
   requirement: Requirement,

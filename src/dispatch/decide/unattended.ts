@@ -1,4 +1,4 @@
-// Who does what an approved request leaves for later, when nobody types a command.
+// Returns the identity for work that an approved request leaves for later, when nobody types a command.
 
 import type { Person, PersonRef } from "../../core/person.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

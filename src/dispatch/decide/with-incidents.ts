@@ -1,4 +1,4 @@
-// Adds to a question what the policy may ask about incidents. A policy that asks nothing about them costs no read.
+// Adds facts about incidents to a policy question. Nothing is read if the policy has no incident conditions.
 
 import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-incident.ts";
 import type { PersonRef } from "../../core/person.ts";

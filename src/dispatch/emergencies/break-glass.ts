@@ -1,4 +1,5 @@
-// Break-glass: a waiting request runs without its missing approvals, told to everybody and open for review, or not at all.
+// Lets a waiting request run without its missing approvals (break-glass).
+// The use, its notifications and its review are stored together or not at all.
 
 import { unreviewed } from "../../approvals/lifecycle/review.ts";
 import { againWords, endWords } from "../../approvals/lifecycle/words.ts";
@@ -56,7 +57,7 @@ interface Breakable {
   readonly rule: BreakGlass;
 }
 
-/** Everything that can be known before something is typed; the use asks again, from the start. */
+/** Checks all that can be known before the confirmation is typed. The use repeats these checks. */
 async function breakable(deps: Deps, id: RequestId, by: Person): Promise<Breakable | Refusal> {
   const sealed = deps.sealedBecause();
   if (sealed !== null) return sealed;
@@ -76,7 +77,7 @@ async function breakable(deps: Deps, id: RequestId, by: Person): Promise<Breakab
   return unreviewed(open, rule.openUses, deps.clock.now()) ?? { request, rule };
 }
 
-/** Also of before this person linked their account: it was the same human. */
+/** Includes uses from before this person linked their account. */
 async function openUses(store: Pick<Tx, "reviews"> | Pick<Store, "reviews">, by: Person): Promise<readonly Review[]> {
   const open = await store.reviews.list({ state: "open", limit: 1_000 });
   return open.filter((review) => isHuman(by, review.by.human));
@@ -91,7 +92,7 @@ export function tooLongFor(
   return tooLong(rule, `${id} gives access for ${durationText(access.lengthMs)}`, access.lengthMs);
 }
 
-/** A rule that denies, a freeze and a halt hold as ever: break-glass makes up for missing approvals and for nothing else. */
+/** Denying rules, freezes and halts still apply: break-glass only replaces missing approvals. */
 async function heldBack(deps: Deps, request: Request, rule: BreakGlass): Promise<Refusal | null> {
   const decision = await decideAgain(deps, request, request.plan, { throughFreezes: rule.throughFreezes });
   if (isRefusal(decision)) return decision;
@@ -111,7 +112,7 @@ function questionFor(deps: Deps, request: Request, person: Person): Promise<Ques
   return questionAbout(deps, { action, invocation: request.invocation }, request.plan, asked);
 }
 
-/** The name that is typed: of the object; of several, the cluster that they are in; of a setting, its own. */
+/** The name to type as confirmation: the object's or the setting's, or the cluster's if there are several objects. */
 export function targetOf({ changes }: Pick<Plan, "changes">): string {
   const names = changes.map((change) => changeView(change).typed);
   const clusters = objectChanges(changes).map(({ object }): string => object.cluster);
@@ -146,7 +147,7 @@ async function breakOpen(deps: Deps, use: Use): Promise<Used | Refusal> {
   return isRefusal(opened) ? opened : { request: opened, untold: told.untold };
 }
 
-/** Typed by this person, into the form that was made for them, of exactly this version and digest. */
+/** Checks that this person typed the confirmation into their own form, for exactly this version and digest. */
 function notConfirmed(deps: Deps, request: Request, { by, token, typed }: Use): Refusal | null {
   const again = `Try again: \`/ops breakglass ${request.id} because …\``;
   const subject = { request, choice: "break-glass", userId: by.account.userId } as const;
@@ -165,7 +166,7 @@ function notConfirmed(deps: Deps, request: Request, { by, token, typed }: Use): 
   );
 }
 
-/** Whether the use still counts at the moment of execution: whoever used it still may, as the policy is now. */
+/** Checks at execution that the person who used break-glass still may, under the current policy. */
 export async function glassNow(deps: Deps, request: Request, plan: Plan): Promise<Refusal | null> {
   const glass = standingGlass(request);
   const none = refuse(
@@ -182,7 +183,7 @@ export async function glassNow(deps: Deps, request: Request, plan: Plan): Promis
   return isRefusal(question) ? question : mayBreak(deps.policy().breakGlass, { request: planned, by, question });
 }
 
-/** Only where the use was made so, and the policy still says so. */
+/** True only if the policy allowed it at the time of the use, and still does. */
 export function goesThroughFreezes(deps: Pick<Deps, "policy">, request: Request): boolean {
   return standingGlass(request)?.throughFreezes === true && deps.policy().breakGlass?.throughFreezes === true;
 }

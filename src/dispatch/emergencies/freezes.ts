@@ -1,4 +1,4 @@
-// Which freezes people have set, as the store says now: what can't be read, or is too old, denies changes.
+// Reads and lists the freezes that people have set. Changes are denied if the list is unreadable or stale.
 
 import { windowsOf } from "../../approvals/freezes/calendar-windows.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -16,7 +16,7 @@ import { entryOf, withEntry } from "../execute/setting-entry.ts";
 import { plainEvent } from "../record.ts";
 import { freezesKnown, freezesOrRefusal } from "./read-freezes.ts";
 
-/** Asked of the store each time: what one process sets, every other sees with its next question. */
+/** Reads the store on each call, so every process sees a new freeze with its next question. */
 export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock, "now">): FreezesNow {
   return async () => {
     const asOf = clock.now();
@@ -55,7 +55,7 @@ function windowOfCalendar(calendars: readonly Calendar[], name: string, now: num
   );
 }
 
-/** Comes when the freeze is over, to say so; that it is over needs no job, since its window decides. */
+/** The job only announces the end. The freeze's window decides when it is over. */
 export function freezeJob(request: RequestId, freeze: { readonly name: string; readonly until: number }): Job {
   return {
     id: `freeze-over:${freeze.name}:${freeze.until}`,
@@ -65,7 +65,7 @@ export function freezeJob(request: RequestId, freeze: { readonly name: string; r
   };
 }
 
-/** Said once: the entry goes with the record of it, so a second job of the same freeze finds nothing. */
+/** Announces the end once: the entry is removed with the audit record, so a second job finds nothing. */
 export async function freezeOver(deps: Deps, job: Job): Promise<void> {
   const [, name = "", until = ""] = job.id.split(":");
   await deps.store.transact(async (tx) => {

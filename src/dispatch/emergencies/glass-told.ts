@@ -1,4 +1,4 @@
-// Who hears of a use of break-glass: everybody who can be found. A name that nobody has must not stop somebody in an emergency.
+// Finds the channels and people to notify of a break-glass use. An unknown name never blocks the use.
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { People } from "../../core/ports/people.ts";
@@ -9,7 +9,7 @@ import { candidatesOf } from "../decide/standings.ts";
 import type { Deps } from "../deps.ts";
 
 export interface Told {
-  /** Channels and people, as messages reach them. */
+  /** The ids of channels and people to send to. */
   readonly to: readonly string[];
   /** Channels and groups that could not be found, by the names that the policy has for them. */
   readonly untold: readonly string[];
@@ -17,7 +17,7 @@ export interface Told {
 
 type World = Pick<Deps, "people" | "channelId" | "channels" | "log" | "clock">;
 
-/** Somebody stands before an emergency: a name that Slack does not give by then is named as one that was not told. */
+/** Somebody is waiting in an emergency. A name that Slack does not resolve in this time is listed as not notified. */
 const namesWithinMs = 5_000;
 
 export async function toldOf(deps: World, rule: BreakGlass, request: Request, by: Person): Promise<Told> {
@@ -38,7 +38,7 @@ async function channelOf(deps: World, name: string): Promise<string | null> {
   return id === null || isRefusal(id) ? null : id;
 }
 
-/** Everybody whose vote could have been one of the missing ones, and the groups of which nobody knows who is in them. */
+/** Returns everybody who could have given a missing vote, and the groups whose members are unknown. */
 async function skippedBy(
   people: People,
   request: Request,

@@ -39,7 +39,7 @@ function unknown(why: string): Refusal {
   );
 }
 
-/** Of the policy and of people, in force or to come, the soonest first. */
+/** Lists current and upcoming freezes, from the policy and from people, soonest first. */
 export async function freezesKnown(
   deps: View & Pick<Deps, "policy">,
   now: number,

@@ -1,4 +1,4 @@
-// Reviews of break-glass uses: opened with the use, reminded of, escalated when overdue, and ended by enough verdicts.
+// Opens the review of a break-glass use, reminds reviewers, escalates when overdue, and records verdicts.
 import { reviewed } from "../../approvals/lifecycle/review.ts";
 import type { GroupName, RequestId } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -15,7 +15,7 @@ import { alarmMessage, dueMessage, reviewedMessage } from "../render/break-glass
 import { cardKey } from "../request/messages.ts";
 import type { Told } from "./glass-told.ts";
 
-/** In the transaction of the use; its jobs only remind, what is due stands in the review. */
+/** Runs in the transaction of the use. The jobs only remind; the review holds the deadline. */
 export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Promise<Review> {
   const glass = standingGlass(request);
   if (glass === null) throw new Error(`${request.id} was not opened by break-glass`);
@@ -32,7 +32,7 @@ export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Pr
   return review;
 }
 
-/** Who asked for it, who gains by it, and whoever wrote what it applies: the same as never countersign it. */
+/** The requester, the beneficiary and the authors: the same people who may never approve the request. */
 function concernedBy({ requester, beneficiary, authors }: Request): readonly PersonRef[] {
   return [requester, ...(beneficiary === undefined ? [] : [beneficiary]), ...authors];
 }
@@ -110,7 +110,7 @@ async function recordVerdict(deps: Deps, tx: Tx, review: Review, given: GivenVer
   });
 }
 
-/** At half time those who review are reminded, at the end those it is escalated to are told; each once. */
+/** Reminds the reviewers at half time and escalates at the deadline, each once. */
 export async function reviewDue(deps: Deps, job: Job): Promise<void> {
   const id = job.id.replace(/^review:/, "").replace(/:(half|due)$/, "");
   const review = await deps.store.reviews.get(id);
@@ -143,7 +143,7 @@ function isConcerned(review: Review, userId: string): boolean {
   return review.by.userId === userId || review.verdicts.some((verdict) => verdict.by.userId === userId);
 }
 
-/** Whoever can't be found now is not told this way; the record and the channels say it all the same. */
+/** People who can't be looked up get no direct message. The audit log and the channels still report it. */
 async function membersOf(deps: Deps, groups: readonly GroupName[]): Promise<readonly string[]> {
   const ids = new Set<string>();
   for (const group of groups) {

@@ -1,4 +1,4 @@
-// Ends a request whose goal is reached, right before it would run or as soon as another request has reached it.
+// Ends a request whose goal is already reached, right before it would run or once another request reaches it.
 
 import type { RequestId } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
@@ -25,7 +25,7 @@ const canBeDoneByAnother = (request: Request): boolean =>
   request.plan.access?.kind !== "grant" && request.plan.followUp === null && !isRepeatable(request);
 
 /**
- * `again` is its plan as of now. Answers the ended request, or null where the goal is not known to be reached. Refuses with
+ * `again` is the fresh plan. Returns the ended request, or null if the goal is not known to be reached. Refuses with
  * `busy` while the other request's result is still being checked.
  */
 export async function endIfAlreadyDone(
@@ -123,7 +123,7 @@ export async function endDuplicates(executing: Executing, id: RequestId): Promis
   const { store } = executing.deps;
   const done = await store.requests.get(id);
   for (const request of done === null ? [] : await waitingDuplicates(store, done)) {
-    // Who approves a planned start wants the state at that time.
+    // The approvers of a planned start want the state at that time.
     if ((request.plan.notBefore ?? 0) > executing.deps.clock.now()) continue;
     const acting = await actAs(executing, request);
     if (!isRefusal(acting)) await endIfAlreadyDone(acting, request, await planAgain(acting, request));

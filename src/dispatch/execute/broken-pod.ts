@@ -1,5 +1,6 @@
-// The pod that a rollout waits for in vain: a StatefulSet that makes its pods in order lets a broken one become ready before it
-// replaces it, also where the change would mend it (kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback").
+// Finds the broken pod that blocks a StatefulSet's rollout.
+// An ordered StatefulSet waits for a broken pod to become ready before it replaces it, even if the change would fix it
+// (kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback").
 import { at, textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -14,11 +15,11 @@ const lookEveryMs = 5_000;
 export interface Looking {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Hears of each pod that is in the way, and null once none is. */
+  /** Called with each blocking pod, and with null once none is left. */
   readonly found: (pod: ObjectRef | null) => void;
 }
 
-/** Until the signal ends. What may not be listed is not in the way. */
+/** Polls until the signal aborts. Pods that can't be listed do not count as blocking. */
 export async function watchForBroken(
   cluster: Cluster,
   set: ObjectRef,

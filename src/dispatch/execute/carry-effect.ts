@@ -1,4 +1,5 @@
-// A change in an outside system, carried out and read back: the intent before the call, an unknown outcome looked up, never guessed.
+// Applies and verifies a change in an outside system.
+// The intent is recorded before the call. An unknown outcome is looked up, never guessed.
 import { effectView } from "../../changes/effect.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Effect, isOnlyAnswered, notReadBack, type Sent } from "../../core/ports/effects.ts";
@@ -19,10 +20,10 @@ type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShor
 type Carrying = One<EffectChange> & { readonly maySend: MaySend };
 
 const attempts = 3;
-/** A call in flight lives no longer than its deadline here, and as long again there. */
+/** A call in flight lasts at most its deadline in the bot, and as long again in the outside system. */
 const settleMs = 2 * writeDeadlineMs;
 
-/** Sent once for each recorded intent; again only where the effect says that it may be, and after looking. */
+/** Sends once per recorded intent. Resends only if the effect allows it, and only after reading the current state. */
 export async function carryEffect(executing: Executing, request: Request, one: Carrying): Promise<Stepped> {
   const effect = effectOf(executing.deps, request, one);
   if (isRefusal(effect)) return refused(executing, request, one, effect.message);
@@ -47,7 +48,7 @@ export async function carryEffect(executing: Executing, request: Request, one: C
 
 type Looked = { readonly kind: "to-send"; readonly request: Request } | Stepped;
 
-/** As it is now: done, as it was when it was approved and so to be sent, or something else, which was not approved. */
+/** Reads the current state: done, as approved and so ready to send, or changed in a way that nobody approved. */
 async function lookAgain(
   executing: Executing,
   request: Request,

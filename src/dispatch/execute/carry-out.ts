@@ -1,4 +1,4 @@
-// Carries out the changes of a claimed request, one after another; resumable: what is already done is not done again.
+// Applies the changes of a claimed request in order. It can resume, and skips what is already done.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
@@ -24,7 +24,7 @@ import { setSetting } from "./set-setting.ts";
 import { lostOrHalted, record } from "./step.ts";
 import { changedWords, sameChange, type WriteResult, writeChange } from "./write-change.ts";
 
-/** A conflict means looking again; so many times. */
+/** How often a write is tried when it conflicts. */
 const attempts = 5;
 
 export async function carryOut(
@@ -37,7 +37,7 @@ export async function carryOut(
   for (const [index, change] of request.plan.changes.entries()) {
     const known = current.execution?.steps.find((step) => step.index === index);
     if (known?.state === "written" || known?.state === "found-done") continue;
-    // What ended badly before an interruption ends as badly after it.
+    // A step that failed before an interruption still fails after it.
     if (known?.state === "changed" || known?.state === "refused")
       return { kind: "stopped", outcome: "failed", says: known.says };
     if (mustLeave()) return { kind: "left" };
@@ -74,7 +74,7 @@ function carryChange(
 
 const stoppedWords = (request: Request, refusal: Refusal): string => `${howFar(request)} Stopped: ${refusal.message}`;
 
-/** What was done by then and what was not: whoever froze or halted in the middle must know what they stopped. */
+/** Says how many changes were written, so that a person who froze or halted midway knows what they stopped. */
 function howFar(request: Request): string {
   const all = request.plan.changes.length;
   const done = (request.execution?.steps ?? []).filter(
@@ -174,7 +174,7 @@ async function send(acting: Acting, request: Request, one: One<PreviewedChange>)
   return { kind: "sent", request: held, result };
 }
 
-/** Something forbids the call by now: a change whose sending is on record is recorded as not sent. */
+/** The call has become forbidden. If its intent is recorded, this records that it was not sent. */
 async function stoppedBefore(
   acting: Acting,
   request: Request,
@@ -221,7 +221,7 @@ async function refused(acting: Acting, request: Request, one: One<PreviewedChang
   return { kind: "stopped", outcome: "failed", says: `Stopped at ${fullName(one.change.object)}: ${says}${others}` };
 }
 
-/** Planned anew after a conflict: only if this change means exactly what was approved does it go on. */
+/** Replans after a conflict, and goes on only if the change means exactly what was approved. */
 async function changeAgain(
   acting: Acting,
   request: Request,

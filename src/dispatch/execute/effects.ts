@@ -1,4 +1,4 @@
-// What carries out one change of a plan in an outside system.
+// Finds the `Effect` that applies one planned change in an outside system.
 
 import type { Effect } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
@@ -8,7 +8,7 @@ import type { Deps } from "../deps.ts";
 import { firstOf } from "../hooks.ts";
 import { noSuchSystem } from "../plan/prepare.ts";
 
-/** The same key for as long as the request lives, whoever carries it out. */
+/** The effect's key stays the same for the life of the request, whichever replica runs it. */
 export function effectOf(
   deps: Deps,
   { id }: Pick<Request, "id">,

@@ -1,4 +1,4 @@
-// Execution of an approved request: lock, observe and decide again, claim, write each change once, hand over to verification.
+// Executes an approved request: locks, replans, decides again, claims, writes each change once, then verifies.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
@@ -78,7 +78,7 @@ async function takeLocks(deps: Deps, request: Request): Promise<RequestId | "not
   });
 }
 
-/** A halt stops everything but what only changes the bot's own settings: otherwise nothing could be let go on again. */
+/** A halt stops everything except changes to the bot's own settings, or nobody could lift it. */
 async function notNow(deps: Deps, request: Request): Promise<string | null> {
   if (request.isUnreadable === true) return unreadable(request).message;
   const unknown = notKnownHere(deps, request);
@@ -113,7 +113,10 @@ async function interrupt(executing: Executing, request: Request): Promise<void> 
   }
 }
 
-/** Observed and decided again under the lock; only the same digest is claimed, anything else is asked anew. */
+/**
+ * Replans and decides again under the lock. Only an unchanged digest is claimed; another plan is put up for approval
+ * again.
+ */
 async function claimAfterLook(acting: Acting, request: Request): Promise<Request | "replanned" | Refusal> {
   const { deps, requester } = acting;
   if (isRefusal(requester)) return requester;
@@ -174,7 +177,7 @@ const passing: ReadonlySet<string> = new Set([
 
 export const isPassing = ({ code }: Refusal): boolean => passing.has(code);
 
-/** A passing trouble waits until the approval ends; anything else ends the request with the reason, and nothing was written. */
+/** A transient problem is retried until the approval expires. Any other ends the request, with nothing written. */
 async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<JobOutcome> {
   await freeUnlessClaimed(deps, request.id);
   if (isPassing(refusal)) return later(deps, request, refusal.message);
@@ -182,7 +185,7 @@ async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<J
     await transition(deps, request.id, { kind: "tick" });
     return { kind: "done" };
   }
-  // The clock went back between two looks at it: nothing starts before its time.
+  // The clock went back between two readings. Nothing may start before its time.
   if (refusal.code === "too-early") return { kind: "later", at: request.plan.notBefore ?? deps.clock.now() + againMs };
   if (refusal.code === "execution-started" || refusal.code === "request-over") return { kind: "done" };
   await deps.store.transact((tx) =>
@@ -203,14 +206,14 @@ async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<J
   return { kind: "done" };
 }
 
-/** Of what is not being executed: where two runners looked at the same time, one of them claimed it and needs its locks. */
+/** Keeps the locks of an executing request: of two concurrent runners, one has claimed it and needs them. */
 export async function freeUnlessClaimed(deps: Pick<Deps, "store">, id: RequestId): Promise<void> {
   await deps.store.transact(async (tx) => {
     if ((await tx.requests.get(id))?.state !== "executing") await tx.locks.free(id);
   });
 }
 
-/** All written: the result is watched. Anything else: the request ends with what is known, object by object. */
+/** If everything is written, starts watching the result. Otherwise ends the request with what is known per object. */
 export async function finish(
   acting: Acting,
   request: Request,

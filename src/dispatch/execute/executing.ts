@@ -1,4 +1,4 @@
-// What the steps of an execution share: who holds it, how long a claim and a write may last, what came of it.
+// Types, timeouts and functions that the steps of an execution share.
 
 import { roleOf } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
@@ -17,15 +17,15 @@ import { prepare } from "../plan/prepare.ts";
 export const writeDeadlineMs = 5_000;
 /** A claim lives this long without a heartbeat; recovery waits for its end. */
 export const leaseMs = 10_000;
-/** What follows a write that landed is not worth more. */
+/** The time limit for the clean-up after a successful write. */
 export const finishDeadlineMs = 2_000;
 
 /** `done`: nothing more to do for this job. `later`: try again at that time. */
 export type JobOutcome = { readonly kind: "done" } | { readonly kind: "later"; readonly at: number };
 
 /**
- * Never rebuilt from the record: link and groups count as they are now. Refuses when the account is another human's by now, and
- * where the directory does.
+ * Uses the requester's current link and groups, never the stored ones. Refuses if the account now belongs to somebody
+ * else, or if the directory refuses.
  */
 export async function actAs(executing: Executing, request: Request): Promise<Acting | Refusal> {
   const { deps } = executing;
@@ -36,12 +36,15 @@ export async function actAs(executing: Executing, request: Request): Promise<Act
   return { ...executing, requester, clusters: viewFor(deps.clusters, requester, request.invocation.verb) };
 }
 
-/** As the person, with the role that an approval of this verb gives for dry runs and writes. */
+/**
+ * Returns the clusters as the person sees them, with the role that an approval of this verb gives for dry runs and
+ * writes.
+ */
 export function viewFor(clusters: Clusters, person: Person, verb: string): Clusters {
   return clusters.as({ kind: "person", person, role: roleOf(verb) });
 }
 
-/** The same at planning and at execution, but for the person, who is as known now. */
+/** The context is the same at planning and at execution, except that the person is current. */
 export function askingOf(request: Request, person: Person): Asking {
   const { createdAt: requestedAt, id: requestId, askedIn } = request;
   const reason = request.reasonInPlan ?? request.reason;
@@ -72,5 +75,5 @@ export async function planAgain(acting: Acting, request: Request): Promise<Plan 
   });
 }
 
-/** Why nothing more may be sent for this request now, or null; asked before each change that was not sent yet. */
+/** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */
 export type MaySend = (request: Request) => Promise<Refusal | null>;

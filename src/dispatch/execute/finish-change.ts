@@ -1,4 +1,4 @@
-// What follows a write that has landed and is recorded.
+// Lets the cluster adapter clean up after a write has succeeded and is recorded.
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Acting } from "../handling.ts";

@@ -1,4 +1,4 @@
-// Whether a drained node is empty: evicted pods end in their own time, and new ones may have come before the cordon.
+// Polls a drained node until its evicted pods are gone, and reports pods that arrived before the cordon.
 import { textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
@@ -15,7 +15,7 @@ interface Following {
   readonly progress: (step: Progress) => void;
 }
 
-/** By uid, so that a pod of the same name that is there anew is not taken for the old one. */
+/** Compares uids, so that a new pod with the same name is not mistaken for the old one. */
 export async function followDrain(
   cluster: Cluster,
   plan: Plan,

@@ -1,4 +1,4 @@
-// Whether a Service has switched: its EndpointSlices have ready pods of the new selector, and no others.
+// Polls a Service until its EndpointSlices list ready pods of the new selector, and no others.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { mapAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Follows a controller's status. One that shows no sign of life is not given the hours that its work may take.
+// Watches a controller's status until the goal is reached, and gives up early if the controller does not react.
 
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";

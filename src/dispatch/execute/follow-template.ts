@@ -1,4 +1,4 @@
-// Follows a Rollout until its pods run the template that was written to the Deployment in its `workloadRef`.
+// Watches a Rollout until its pods run the template that was written to the Deployment in its `workloadRef`.
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Goal } from "../../core/records/plan.ts";

@@ -1,4 +1,4 @@
-// A later stage of a plan: asked for by itself once the first one is done, as a request of its own.
+// Creates a separate request for the next stage of a plan, once the first stage is done.
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
@@ -23,7 +23,9 @@ import { cardKey } from "../request/messages.ts";
 const servedWithinMs = 60_000;
 const againMs = 2_000;
 
-/** The same requester, place and reason; doing it twice asks once. Answers when to ask again, where the cluster is not ready for it. */
+/**
+ * Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready.
+ */
 export async function askFollowUp(
   handling: Handling,
   id: RequestId,

@@ -1,10 +1,10 @@
-// When a runner that is told to stop leaves what it carries out to another: soon, and between two changes only.
+// Decides when a runner that is shutting down hands its execution over: soon, and only between two changes.
 import type { Clock } from "../../core/ports/clock.ts";
 
-/** Most executions end within this; what does not is handed over where it can be. Shorter than a claim lives. */
+/** Most executions end within this time, and the rest are handed over. Shorter than a lease. */
 const finishWithinMs = 5_000;
 
-/** True from then on: nothing more is begun here. */
+/** Once true, it stays true, and this runner begins no more changes. */
 export type MustLeave = () => boolean;
 
 export function leavingSoon(signal: AbortSignal, clock: Pick<Clock, "now">): MustLeave {

@@ -1,4 +1,4 @@
-// After a call whose outcome is unknown: look at the world, and make sure that nothing can land late.
+// Finds out whether a call with an unknown outcome took effect, and makes sure that it can't land late.
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
@@ -23,7 +23,7 @@ export type LookedUp =
 /** A call in flight lives no longer than its deadline at the sender, and as long again in the server. */
 const settleMs = 2 * writeDeadlineMs;
 const fenceAttempts = 3;
-/** A line that lost an answer is often down for some seconds: only after these is it a person's to look. */
+/** A connection that lost an answer is often down for some seconds. Only after these tries must a person check. */
 const readAttempts = 5;
 const readAgainMs = 2_000;
 
@@ -45,7 +45,7 @@ export async function lookUp(acting: Acting, request: Request, one: One<Previewe
       return unknown(change, request, "its status has changed since, so the call was not sent again");
     // A later version of the pod would not stop a late eviction: it names the uid alone.
     if (change.operation === "create" || fresh === null || isEviction(change.call)) break;
-    // Guarded by what just showed that it is not done: where this lands, nothing guarded by an earlier version can.
+    // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
     const fenced = await fence(cluster, { change, fresh, request });
     if (fenced.kind === "written") return { kind: "not-done" };
     if (fenced.kind !== "stale") break;
@@ -101,7 +101,7 @@ function mayCreateAgain({ call, operation, after }: PreviewedChange, request: Re
   return listAt(call.body, "metadata", "ownerReferences").length === 0 && now < request.createdAt + ttlMs;
 }
 
-/** Landed; whether as approved is compared here, since nobody read the answer of the call. */
+/** The call landed. Nobody read its answer, so the object is compared with the approved change here. */
 async function foundDone(
   acting: Acting,
   request: Request,

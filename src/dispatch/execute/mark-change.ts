@@ -1,4 +1,4 @@
-// A change that ran and was verified is marked in the outside systems that show how things went over time.
+// Marks a verified change in outside systems that show history, such as annotations on dashboards.
 
 import { changeView } from "../../changes/view.ts";
 import { type ClusterScope, labelValues } from "../../core/config/cluster-scope.ts";
@@ -11,10 +11,10 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 
-/** A system that is away, or refuses, is asked again for a day. */
+/** A system that is down or refuses is retried for a day. */
 const againMs = 300_000;
 const longestMs = 86_400_000;
-/** Reminders share their hands with it. */
+/** Kept short, because reminders share the same workers. */
 const withinMs = 5_000;
 
 type Marking = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;

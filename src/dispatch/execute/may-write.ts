@@ -1,4 +1,4 @@
-// Whether anything may be written for a request at this very moment: asked before each change, and again right before it is sent.
+// Checks whether a request may write right now. Called before each change, and again just before sending it.
 
 import { isInForce } from "../../approvals/freezes/freeze.ts";
 import { frozenBy } from "../../approvals/freezes/set-freezes.ts";
@@ -14,11 +14,11 @@ import { questionAbout } from "../plan/question.ts";
 import { haltIn, haltOver } from "../request/on-hold.ts";
 import { whyTimeIsOver } from "../timed/record.ts";
 
-/** Why not: a sealed log, a halt, a freeze that is in force by now; null when nothing is in the way. */
+/** Returns the refusal if changes are locked, halted or frozen, or the request's time is over. Otherwise null. */
 export async function mayWrite(deps: Deps, request: Request, how: Through = {}): Promise<Refusal | null> {
   const sealed = deps.sealedBecause();
   if (sealed !== null) return sealed;
-  // What only changes the bot's own settings goes on: otherwise nothing could ever be let go on again.
+  // Changes to the bot's own settings go on, or nobody could lift a halt or a freeze.
   if (changesOnlySettings(request.plan)) return null;
   const halted = await haltOver(deps.store, request.requester);
   if (halted !== null) return haltedNow(haltIn(halted));
@@ -42,7 +42,7 @@ async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> 
   if (isRefusal(policy)) return policy;
   const inForce = policy.freezes.filter((freeze) => isInForce(freeze.window, now));
   if (action === undefined || inForce.length === 0) return null;
-  // Freezes may be of groups: who cannot be known now is not let through.
+  // A freeze may apply to groups, so a requester who can't be looked up is not let through.
   const person = await requesterOf(deps, request);
   if (isRefusal(person)) return person;
   const asked = { person, now, dryRun: false, runbook: request.under?.runbook };

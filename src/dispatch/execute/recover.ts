@@ -1,4 +1,4 @@
-// After an interruption: what was being done is looked up, never repeated blindly, and then brought to its end.
+// Recovers an interrupted execution: checks what was already done, repeats nothing blindly, and finishes it.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
@@ -44,7 +44,7 @@ export async function recover(executing: Executing, id: RequestId, mustLeave: Mu
     return { kind: "done" };
   if (deps.clock.now() < request.execution.leaseUntil) return { kind: "later", at: request.execution.leaseUntil };
   if (notKnownHere(deps, request) !== null) return { kind: "later", at: deps.clock.now() + newerAgainMs };
-  // Looking up what was done bumps versions in the cluster: under a halt that waits too, and so does what comes after it.
+  // Recovery bumps resource versions in the cluster, so it waits during a halt too.
   const isHalted = request.state === "executing" && (await haltOver(deps.store, request.requester)) !== null;
   if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltedAgainMs };
   const acting = await whoLooks(executing, request);
@@ -68,7 +68,7 @@ export async function recover(executing: Executing, id: RequestId, mustLeave: Mu
   return { kind: "done" };
 }
 
-/** The requester; where no cluster of the plan knows people, the bot looks also for somebody who is gone. */
+/** Acts as the requester. If they are gone and no cluster of the plan impersonates, the bot checks as itself. */
 async function whoLooks(executing: Executing, request: Request): Promise<Acting | Refusal> {
   if (request.isUnreadable === true) return unreadable(request);
   const { deps } = executing;
@@ -81,7 +81,7 @@ async function whoLooks(executing: Executing, request: Request): Promise<Acting 
     : { ...executing, requester: acting, clusters: deps.clusters };
 }
 
-/** Nobody looks in the place of a requester who is gone: what is not known stays so, and a person is needed. */
+/** Nobody may check in place of a requester who is gone. The outcome stays unknown, and a person must look. */
 function endUnseen(
   request: Request,
   refusal: Refusal,
@@ -96,8 +96,8 @@ function endUnseen(
 }
 
 /**
- * What was claimed before an interruption is looked up and finished; what was not sent by then starts only if it could be
- * claimed now: in time, allowed, not frozen, with approvals that still count.
+ * A change that was not sent before the interruption starts only if it could be claimed now: in time, allowed, not
+ * frozen, and with approvals that still count.
  */
 async function stillMay(deps: Deps, request: Request): Promise<Refusal | null> {
   const through = { throughFreezes: goesThroughFreezes(deps, request) };

@@ -1,4 +1,4 @@
-// A call that the server turned away without doing anything: how long, and how often, it is tried again.
+// Retries a write that the API server rejected for overload or a disruption budget, within fixed limits.
 import { isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -10,13 +10,13 @@ import type { MaySend } from "./executing.ts";
 import { leaseMs } from "./executing.ts";
 import type { MustLeave } from "./leaving.ts";
 
-/** A server that asks for longer waits, or more of them, is in trouble that a person should know of. */
+/** If a server asks for longer or more waits, it has a problem that a person should know of. */
 const mostRoomMs = 60_000;
 const mostTurns = 10;
 
 export interface TurnedAway {
   readonly afterMs: number;
-  /** Which disruption budget has no room. */
+  /** Names the disruption budget that blocks the eviction. */
   readonly says?: string;
 }
 
@@ -29,7 +29,7 @@ type Waited =
 
 type Waiting = One<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
 
-/** Of one change. Waits under its lease, and asks again afterwards for all that may forbid it. */
+/** Keeps the retry state of one change. It waits under the lease, then checks again that the write is allowed. */
 export function roomFor(change: PreviewedChange): {
   readonly wait: (acting: Acting, request: Request, one: Waiting, away: TurnedAway) => Promise<Waited>;
 } {

@@ -1,4 +1,4 @@
-// Changes one of the bot's own settings for a claimed request: compared with what was countersigned, set and recorded in one go.
+// Changes one of the bot's own settings for a claimed request, if its old value is still the approved one.
 
 import { digestOf } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, mapAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -77,13 +77,14 @@ async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingCha
 /** A halt is on or off, whoever made it; anything else must be exactly what the plan was made from. */
 function isAsPlanned(change: SettingChange, before: Json | null): boolean {
   if (isHalt(change.setting)) return (before === null) === (change.before === null);
-  // By its words: the digest beside them is of the version of the bot that accepted it, and may be read otherwise by this one.
+  // Compares the source. The stored digest comes from the bot version that accepted it, and this version may compute
+  // another.
   if (change.setting === "policy")
     return digestOf(mapAt(before, "source")) === digestOf(mapAt(change.before, "source"));
   return digestOf(before) === digestOf(change.before);
 }
 
-/** Who, when and why is of the request; everything else is set exactly as it was countersigned. */
+/** Who, when and why come from the request. Everything else is set exactly as approved. */
 function settingValue(deps: Deps, request: Request, { setting, after }: SettingChange): Json {
   if (after === null) return null;
   const reason = request.reasonInPlan ?? request.reason ?? "no reason given";
@@ -99,7 +100,7 @@ function policyLoaded(request: Request, { before, after }: SettingChange): Audit
   return { ...plainEvent("policy.loaded", { actor: null, details }), request: request.id };
 }
 
-/** A policy stands in the record as its digest: the whole of it is in the plan that was countersigned. */
+/** The audit record holds only a policy's digest. The approved plan holds the whole policy. */
 function recordedSetting(setting: PlannedSetting, value: Json): Json {
   return setting === "policy" ? (at(value, "digest") ?? value) : value;
 }

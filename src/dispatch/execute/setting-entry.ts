@@ -1,4 +1,4 @@
-// One entry of a setting that is a list, by its name.
+// Reads and replaces a named entry in a setting that is a list.
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 
 /** null where the list has none of that name. */

@@ -1,4 +1,4 @@
-// Records what happened to one change of a request, under the fence of whoever holds it.
+// Records what happened to one change of a request, guarded by the fencing token of its runner.
 import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";

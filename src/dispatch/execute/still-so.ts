@@ -1,4 +1,4 @@
-// Whether an object still holds what was written into it: the read-back of changes that roll nothing out.
+// Verifies a change that rolls nothing out, by checking that the object still holds what was written.
 import { fullName } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";

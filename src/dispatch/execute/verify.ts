@@ -1,4 +1,4 @@
-// Watching a written result to its end: "done" is said only after it was read back.
+// Watches the goals of a written request, and marks it done only after they are verified.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -28,12 +28,12 @@ import { markLater } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
 import { stillSo } from "./still-so.ts";
 
-/** Why a watch ends when the process does: the result is another's to look at. */
+/** The abort reason at shutdown: another replica must verify the result. */
 const leaving = "leaving";
 const watchLeaseMs = 30_000;
 const heartbeatMs = 10_000;
 
-/** Starts watching; a watch of the same request under an earlier fence, which could record nothing any more, ends. */
+/** Starts watching. Stops an earlier watch of the same request, whose fence no longer lets it record anything. */
 export function watch(acting: Acting, request: Request, holder: Holder): void {
   const { watchers, deps } = acting;
   stopWatching(watchers, request.id);
@@ -124,7 +124,7 @@ function endOf(
   return { outcome: "unconfirmed", says };
 }
 
-/** Another one looks at the result, or goes on with what was not begun, at once: nobody has to wait for the lease to run out. */
+/** Lets another runner verify or continue the request at once, without waiting for the lease to expire. */
 export async function handOver(deps: Deps, request: Request, holder: Holder): Promise<void> {
   const handed = await transition(deps, request.id, { kind: "handed-over", ...holder });
   if (!isRefusal(handed)) deps.log.info("a request is handed over", { request: request.id, state: handed.state });
@@ -133,11 +133,11 @@ export async function handOver(deps: Deps, request: Request, holder: Holder): Pr
 interface Beating {
   readonly holder: Holder;
   readonly signal: AbortSignal;
-  /** Told when the result is nobody's here to watch: the request ended, by whichever replica, or another one watches it. */
+  /** Called when the request has ended on any replica, or another replica watches it. */
   readonly lost: () => void;
 }
 
-/** A store that does not answer for a moment must not end the watching: the lease may run out, and recovery takes it up. */
+/** A brief store outage must not end the watch. If the lease expires, recovery takes over. */
 async function beat(deps: Deps, request: Request, { holder, signal, lost }: Beating): Promise<void> {
   while (!signal.aborted) {
     try {
@@ -215,7 +215,7 @@ type Rollout = Extract<Goal, { kind: "rollout" }>;
 
 const isSet = (goal: Goal): goal is Rollout => goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet";
 
-/** Says, too, which pod is in the way for good. */
+/** Also reports a pod that blocks the rollout for good. */
 async function followSet(
   cluster: Cluster,
   goal: Rollout,
@@ -271,8 +271,8 @@ function sum(all: readonly (Progress | null)[]): Progress {
 }
 
 /**
- * The living message, told anew when something changed and the one before is written; the newest wins. One that could not be
- * told is logged, and the next is told again.
+ * Returns a function that shows progress on the card. Updates are written one at a time, and the newest wins. A failed
+ * update is logged, and the next one is still tried.
  */
 export function teller(
   deps: Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock" | "log" | "nudge"> & CardDeps,

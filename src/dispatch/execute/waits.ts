@@ -1,10 +1,10 @@
-// What an approved request waits for that is not its own trouble: its turn on the target, or room on the cluster.
+// Shows on a card why an approved request is queued: another change on its target, or too many on the cluster.
 import type { Behind } from "../../core/ports/jobs.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "../request/transition.ts";
 
-/** Pure. The card's words after “waiting for”. */
+/** Returns the text for the card. */
 export function waitsFor(behind: Behind): string {
   if (behind.kind === "cluster") return `waiting: ${behind.underWay} other changes are running on ${behind.cluster}`;
   const { request } = behind.before;
@@ -13,7 +13,7 @@ export function waitsFor(behind: Behind): string {
     : `waiting for ${request}, which comes first on the same target`;
 }
 
-/** Says it on the card; a request that is over, or says so already, refuses, and that is all right. */
+/** Updates the card. The transition refuses if the request is over or already says so, which is fine. */
 export async function tellWaits(deps: Deps, job: Job, behind: Behind): Promise<void> {
   await transition(deps, job.request, { kind: "waits", says: waitsFor(behind) });
   deps.nudge();

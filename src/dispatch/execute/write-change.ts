@@ -1,4 +1,4 @@
-// Sends one approved call, guarded by the object as it is now, and compares what was stored with what was approved.
+// Sends one approved Kubernetes write, guarded by the live object, and compares the result with the approved one.
 
 import { boundContent } from "../../changes/bound.ts";
 import { digestOf } from "../../core/json/digest.ts";
@@ -26,7 +26,7 @@ export type WriteResult =
   /** The pod that would be evicted has gone, or goes, by itself; nothing was sent. */
   | { readonly kind: "gone" }
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The server had no room for it, and did nothing; `says` which disruption budget had none. */
+  /** The server throttled the call and did nothing. `says` names the disruption budget, if one blocked it. */
   | { readonly kind: "turned-away"; readonly afterMs: number; readonly says?: string }
   /** Its lease was over before it could be sent; nothing was written. */
   | { readonly kind: "late" }
@@ -46,8 +46,8 @@ export interface Writing {
 }
 
 /**
- * Reads the object, writes once, compares. Never tries again by itself. A process that stood still before the reading finds
- * here that its time is over; one that stood still after it is stopped by the versions that guard the call.
+ * Reads the object, writes once and compares. It never retries. A process that stalled before the read finds here that
+ * its lease is over. One that stalled after it is stopped by the versions that guard the call.
  */
 export async function writeChange(writing: Writing): Promise<WriteResult> {
   const { cluster, change } = writing;
@@ -79,8 +79,8 @@ function notSent(why: Refusal | "late"): WriteResult {
 }
 
 /**
- * What guards the call, as the plan saw it: for a subresource its own representation, which carries the same versions. An
- * eviction has none.
+ * Reads the object that guards the call, in the form the plan saw. A subresource has its own representation with the
+ * same versions. An eviction has none.
  */
 export async function readFresh(cluster: Cluster, change: PreviewedChange): Promise<KubeObject | null | Refusal> {
   const own = `${pathOf(change.object)}/`;
@@ -90,7 +90,7 @@ export async function readFresh(cluster: Cluster, change: PreviewedChange): Prom
     : cluster.readToWrite(change.object);
 }
 
-/** Another object, none, one that should not be there yet, or one that changed since: the approved call is not about it. */
+/** Says why the approved call no longer fits: the object is replaced, missing, already there or changed. */
 function movedFrom(change: PreviewedChange, fresh: KubeObject | null): string | null {
   const name = fullName(change.object);
   if (change.operation === "create") return fresh === null ? null : `${name} already exists.`;
@@ -103,8 +103,8 @@ function movedFrom(change: PreviewedChange, fresh: KubeObject | null): string | 
 }
 
 /**
- * Where an object that was found later differs from what was approved in what the call itself sets: by then controllers have
- * added their own, a rollout its revision for example, and that is nobody's failure.
+ * Lists the paths that the call sets and that differ from the approved values. Other fields are ignored, because
+ * controllers add their own, such as a rollout's revision.
  */
 export function unlikeSince(
   change: PreviewedChange,
@@ -164,7 +164,7 @@ export function mayBeOverwritten(change: PreviewedChange, live: KubeObject | nul
 
 export const patchesStatus = ({ call, object }: PreviewedChange): boolean => call.path === pathOf(object, "status");
 
-/** What of a change carries meaning, for comparing a re-made one with the approved one. */
+/** Compares a replanned change with the approved one, by the parts that carry meaning. */
 export function sameChange(a: PreviewedChange, b: PreviewedChange): boolean {
   return meaningDigest(a) === meaningDigest(b);
 }

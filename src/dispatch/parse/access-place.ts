@@ -1,4 +1,5 @@
-// Where access is asked for: a namespace or a whole cluster. It is found by the bot's own right, since whoever asks has none there yet.
+// Resolves the namespace or cluster in which access is requested.
+// It uses the bot's own rights, because the requester has none there yet.
 
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -9,15 +10,15 @@ import { noSuchCluster } from "./not-found.ts";
 import { readTarget } from "./target.ts";
 import type { Wanted } from "./target-query.ts";
 
-/** What was said of the place; null where nothing was. */
+/** The typed cluster and namespace; null where none was typed. */
 interface Said {
   readonly cluster: string | null;
   readonly namespace: string | null;
 }
 
 /**
- * Never an object; everything where nothing was said. That a namespace exists is told to who types its whole name: without that,
- * nobody could ask. Other names are told to nobody who may not see them: of a typo, only those are offered that the asker may get.
+ * Never returns an object, and returns `everything` if no scope was given. Whoever types a namespace's full name learns
+ * that it exists, or nobody could request access. For a typo, only names that the requester may get are suggested.
  */
 export async function findPlace(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal> {
   if (wanted.text === undefined && wanted.namespace === null) return fromContext(clusters, wanted);
@@ -31,7 +32,7 @@ export async function findPlace(clusters: Clusters, wanted: Wanted): Promise<Tar
   return inOneOf(clusters, wanted, { namespace, among });
 }
 
-/** In a thread about objects of one namespace that one is meant, else the channel's. A whole cluster is always said. */
+/** Uses the namespace of the thread's objects if they share one, else the channel's. A whole cluster must be named. */
 function fromContext(clusters: Clusters, { cluster: named, context }: Wanted): Target | Refusal {
   const cluster = named ?? context.cluster;
   if (cluster === null) return { kind: "everything" };
@@ -78,7 +79,7 @@ async function inOneOf(
   const asBot = clusters.as({ kind: "bot" });
   const having: string[] = [];
   let away: Refusal | null = null;
-  // Kubernetes knows no capitals in these names: whoever types one means the name without.
+  // Namespace names are lower case, so typed capitals are ignored.
   const name = namespace.toLowerCase();
   for (const cluster of among) {
     const names = await asBot.get(cluster)?.namespaces();

@@ -1,4 +1,4 @@
-// A text in another language, such as PromQL: it stays as it was typed, and the flags around it are read.
+// Separates a command's flags from text in another language, such as PromQL, which stays as typed.
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { nameAndTarget } from "./name-and-target.ts";
 import { readFlags } from "./read-flags.ts";
@@ -58,7 +58,7 @@ export function flagsApart(action: AnyAction, typed: string): Apart {
 /** As in “can't”. */
 const isApostrophe = (typed: string, at: number): boolean => /^[A-Za-z]'[A-Za-z]$/.test(typed.slice(at - 1, at + 2));
 
-/** `for 2h`, where a parameter has a word that people say before it. */
+/** Matches `for 2h`, where a parameter is introduced by a keyword. */
 function saidIn({ params }: AnyAction, left: string): string | null {
   const [said = null, word = ""] = /^([A-Za-z]+) +[^ ]+/.exec(left) ?? [];
   return Object.values(params).some(({ after }) => after === word.toLowerCase()) ? said : null;

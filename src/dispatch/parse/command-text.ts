@@ -1,4 +1,4 @@
-// A command put together again from what was understood of it.
+// Formats a parsed command back into the text that a person would type.
 
 import type { Request } from "../../core/records/request.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -36,7 +36,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
   return words.join(" ").trim();
 }
 
-/** How somebody asks for the same once more. */
+/** Returns the hint that says how to request the same again. */
 export function againText(
   verbs: ReadonlyMap<string, AnyAction>,
   { invocation, reason, requester }: Pick<Request, "invocation" | "reason" | "requester">,

@@ -1,4 +1,5 @@
-// The words and flags of `dataos-ctl`. Source: dataos.info, interfaces/cli: the groups get, resource and runtime.
+// The verbs and flags of `dataos-ctl`.
+// Source: dataos.info, interfaces/cli: the groups get, resource and runtime.
 
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";

@@ -1,4 +1,5 @@
-// A line of `dataos-ctl` as the command that does the same here. Its letters are not kubectl's: -n is a name, -w a workspace.
+// Translates a `dataos-ctl` command line into the bot's command.
+// Its short flags differ from kubectl's: -n is a name, -w a workspace.
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { flagOf, notHere, switches, verbOf } from "./dataos-ctl-words.ts";
 
@@ -13,7 +14,7 @@ export function fromDataosCtl(all: readonly string[]): readonly string[] | Refus
   if (!/^(\.\/)?dataos(-ctl)?$/i.test(all[0] ?? "")) return all;
   const because = all.findIndex((word) => word.toLowerCase() === "because");
   const [said, reason] = because === -1 ? [all.slice(1), []] : [all.slice(1, because), all.slice(because)];
-  // These give some letters another meaning, and so other words a place.
+  // These verbs give some short flags another meaning, which changes how the line is split.
   const own = said.find((word) => ["log", "logs", "apply"].includes(word)) ?? "";
   const meant = verbOf(split(said, own.replace("logs", "log")).words);
   if (isRefusal(meant)) return meant;

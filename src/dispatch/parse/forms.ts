@@ -1,4 +1,4 @@
-// Forms for verbs that take a manifest: what they ask for when none came along, and when others changed what it sets.
+// Builds the Slack forms that ask for a missing manifest, or how to resolve its field conflicts.
 import { bold, message, type Part } from "../../core/messages/message.ts";
 import type { Form } from "../../core/ports/surface.ts";
 import type { FieldConflict } from "../../core/refusal.ts";
@@ -58,7 +58,7 @@ export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, conte
   };
 }
 
-/** More rows nobody reads before deciding; the choice holds for all. */
+/** Nobody reads more rows before deciding. The choice applies to all conflicts. */
 const mostConflicts = 30;
 
 /** In place of the form that was submitted, with what it said. */

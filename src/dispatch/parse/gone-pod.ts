@@ -1,4 +1,4 @@
-// A pod that is gone may still be meant: its log may be kept elsewhere.
+// Resolves a target to a deleted pod, whose log may still be stored elsewhere.
 
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";

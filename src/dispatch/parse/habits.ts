@@ -1,8 +1,8 @@
-// What people type out of habit, from kubectl and elsewhere, and what to type for it here.
+// Maps verbs and flags that people know from kubectl and other tools to the bot's own commands.
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { isBuiltInKind } from "./kind-words.ts";
 
-/** What to do within a container takes rights of one's own. */
+/** Working inside a container needs the person's own access. */
 const ownAccess = "grant me ROLE on NAMESPACE for 1h";
 
 const same = (verb: string, ...words: readonly string[]): readonly (readonly [string, string])[] =>
@@ -62,9 +62,9 @@ export interface Habit {
   readonly typed: string;
   /** What to type here. */
   readonly command: string;
-  /** Whether it can be run as it stands: it has no word in capitals that stands for another. */
+  /** Whether it can run as it is, without a placeholder in capitals. */
   readonly isWhole: boolean;
-  /** "" where the verb does just that. */
+  /** An explanation, or "" if the verb does exactly what was meant. */
   readonly why: string;
 }
 

@@ -1,4 +1,4 @@
-// From parsed words to an invocation: targets resolved, arguments read, and the form of it that is stored and run again.
+// Turns a parsed command into an invocation: resolves targets, reads arguments, and builds the form that is stored.
 
 import { textAt } from "../../core/json/json.ts";
 import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
@@ -80,7 +80,7 @@ function namespaceHere(typed: Readonly<Record<string, string>>, context: PlaceCo
   return isHere && typed.allNamespaces === undefined ? context.namespace : null;
 }
 
-/** A stored invocation again: full names only, each object read fresh, so that nothing is guessed a second time. */
+/** Resolves a stored invocation. It uses full names only and reads each object fresh, so nothing is guessed twice. */
 export async function invokeAgain(
   clusters: Clusters,
   action: AnyAction,

@@ -1,4 +1,4 @@
-// kubectl's words for the built-in kinds that can be meant without asking a cluster.
+// Lists kubectl's names for the built-in kinds, which are recognised without asking a cluster.
 
 const words: readonly string[] = [
   ...["deployment", "deployments", "deploy", "statefulset", "statefulsets", "sts", "daemonset", "daemonsets", "ds"],

@@ -1,4 +1,5 @@
-// A text that may end with a target: `search timeout checkout`. Whether its last word names one, only the clusters know.
+// Splits a possible target off the end of free text, as in `search timeout checkout`.
+// Only the clusters know whether the last word names a target.
 
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";

@@ -1,4 +1,4 @@
-// A command with its wrong flag put right, or left out.
+// Suggests a command with its wrong flag corrected or removed.
 
 import { isRefusal, type WrongFlag } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";

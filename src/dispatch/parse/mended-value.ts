@@ -1,16 +1,16 @@
-// A command with another value in the place of the one that a refusal names.
+// Suggests a command with another value in place of the one that a refusal names.
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Parsed } from "./parsed.ts";
 import { nameOfWord } from "./usage.ts";
 
 type Values = Readonly<Record<string, string | null>>;
 
-/** A longer one nobody reads or pastes. */
+/** Nobody reads or pastes a longer command. */
 export const longestCommand = 400;
 
 export const isName = (text: string): boolean => /\b[A-Z]{2,}\b|^N$/.test(text);
 
-/** Further words that would be refused next stand by their names. */
+/** Replaces other values that would be refused next with placeholders. */
 export function withWrongNamed(parsed: Parsed): Parsed {
   const named = Object.entries(parsed.typed).map(([key, text]) => {
     const param = parsed.action.params[key];

@@ -1,4 +1,4 @@
-// `errors checkout` where a verb takes a text in another language: the name of a query and what it is about.
+// Recognises a query name and its target, such as `errors checkout`, where a verb also takes PromQL.
 
 /**
  * Two plain words beside each other mean nothing in PromQL. Operators need no space after them: `up offset-5m` and `up or-b` do.

@@ -1,4 +1,4 @@
-// The last look at the refusal of a typed command: where the person can mend it, it ends with that command, mended.
+// Appends the corrected command to the hint of a refusal, if the person can fix it by retyping.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
@@ -73,7 +73,7 @@ function isTypable({ action, typed }: Parsed): boolean {
   return isRight({ ...action, params: Object.fromEntries(params) }, typed);
 }
 
-/** Whoever only wanted to look is not handed the real thing. */
+/** A person who asked for a dry run is never offered the real command. */
 function asDryRun(command: string, { parsed: asked, verbs }: Typed): string {
   const parsed = parse(command, verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.dryRun) return command;

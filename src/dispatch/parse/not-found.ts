@@ -1,4 +1,4 @@
-// What a person reads when a target's words mean nothing, or several things: what was meant is offered, never guessed.
+// Builds the refusals for a target that matches nothing or several objects. They offer choices and never guess.
 
 import { fullName, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";

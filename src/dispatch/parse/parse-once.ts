@@ -1,4 +1,4 @@
-// What was typed, taken apart once: many people ask the same short thing, such as `status`, again and again.
+// Caches the parse results of short commands that many people repeat, such as `status`.
 import type { Refusal } from "../../core/refusal.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
@@ -6,7 +6,7 @@ import type { Parsed, Verbs } from "./parsed.ts";
 const mostTexts = 500;
 const longestText = 80;
 
-/** `parse`, with the last short texts kept: it is pure, and nobody writes into what it gives. */
+/** Returns `parse` with a cache of recent short texts. That is safe: `parse` is pure, and nobody mutates its result. */
 export function parsingOnce(verbs: Verbs): (text: string) => Parsed | Refusal {
   const kept = new Map<string, Parsed | Refusal>();
   return (text) => {

@@ -1,4 +1,4 @@
-// From a command's text to the verb and what was typed for each of its parameters.
+// Parses a command's text into its verb and the text typed for each parameter.
 
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -34,7 +34,7 @@ export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   return readWords(found.action, found.rest);
 }
 
-/** null for a verb whose words are all ours. */
+/** Returns null for a verb that takes neither prose nor text in another language. */
 function parseAsTyped(text: string, verbs: Verbs): Parsed | Refusal | null {
   const found = findVerb(withoutProgram(text.split(" ")), verbs);
   const prose = isRefusal(found) ? null : proseParam(found.action);

@@ -1,4 +1,4 @@
-// Which of a command's words stands for which parameter.
+// Assigns the positional arguments of a command to its verb's parameters.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -61,8 +61,8 @@ function inOrder({ params }: AnyAction, words: string[]): string[] {
 }
 
 /**
- * `on shop for 2h`: what follows a parameter's own word is that parameter, wherever it stands; without the word it is placed in
- * order. A target is taken last, as it may be two words.
+ * In `on shop for 2h`, the value after a parameter's keyword belongs to it, wherever it stands. Without the keyword,
+ * values are assigned in order. A target is taken last, as it may be two words.
  */
 function takeSaid(action: AnyAction, typed: Record<string, string>, words: readonly string[]): string[] {
   const left = [...words];
@@ -92,7 +92,7 @@ function takeTarget(left: string[], needed: number): string | undefined {
   return `${word}/${next}`;
 }
 
-/** Of a change, they are most often its reason. */
+/** For a change, extra words are most often its reason. */
 function tooMany(
   action: AnyAction,
   { typed, place }: Pick<Said, "place"> & { readonly typed: Readonly<Record<string, string>> },
@@ -112,7 +112,7 @@ function tooMany(
   );
 }
 
-/** Whether the other words are what the verb takes: nobody is told to type what is refused next. */
+/** Whether the arguments are valid for the verb, so that no suggested command is refused next. */
 export function isRight({ params }: AnyAction, typed: Readonly<Record<string, string>>): boolean {
   return Object.entries(params).every(([key, { place, optional, read }]) => {
     if (place === "document" || place === "field") return true;

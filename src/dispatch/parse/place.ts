@@ -1,4 +1,4 @@
-// What the channel or thread adds to a command: the objects that the thread is about, the channel's defaults.
+// Finds a command's default scope from its thread's request, its incident or its channel.
 
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Origin } from "../../core/ports/surface.ts";
@@ -39,7 +39,7 @@ export function channelDefaults(
   return { cluster: found?.cluster ?? null, namespace: found?.namespace ?? null };
 }
 
-/** The request whose card or asking stands at the head of the thread. */
+/** Finds the request whose card or command message starts the thread. */
 export async function requestOfThread(
   deps: Pick<Deps, "store">,
   origin: Pick<Origin, "channelId" | "threadTs">,

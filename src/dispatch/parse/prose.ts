@@ -1,4 +1,4 @@
-// People's own words, such as a note: quotes and dashes in them are text. Only the verb's own flags are taken out.
+// Separates a verb's own flags from free text such as a note, in which quotes and dashes are ordinary text.
 
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// “why is checkout broken?” is `diagnose checkout`, and so on: what people ask in a channel, in the words that they ask it in.
+// Translates plain questions into commands: “why is checkout broken?” becomes `diagnose checkout`.
 import { parseRequestId } from "../../core/ids.ts";
 
 const asks: readonly RegExp[] = [
@@ -32,7 +32,7 @@ const states: ReadonlySet<string> = new Set(
   ),
 );
 
-/** At the end. Looked for once in each row of them, however long it is. */
+/** Matches punctuation at the end. The lookbehind tries each run of marks only once, however long it is. */
 const marks = /(?<![?!.])[?!.]+$/;
 
 /** The words of the command that is meant, or the same words where no such question is asked. */

@@ -1,4 +1,4 @@
-// The flags among a command's words, and the words that are none.
+// Separates a command's flags from its other words, and refuses unknown or malformed flags.
 
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";

@@ -1,4 +1,4 @@
-// Which commands the bot may type by itself: whole ones that read.
+// Checks that a report or checklist command is complete and read-only, so that the bot may run it by itself.
 
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// From the words of a target to the one object that is meant: given, from the thread, from the channel, or by being unique.
+// Resolves a typed target to an object or scope, using its full name, the thread, the channel or a unique match.
 
 import type { Kind, ObjectRef } from "../../core/kube/kube.ts";
 import { resourceName } from "../../core/kube/kube.ts";
@@ -77,7 +77,7 @@ function fromContext(clusters: Clusters, wanted: Wanted): Target | Refusal {
   return refuse("missing-argument", `${wanted.verb} needs a target.`, "Write it as NAMESPACE/NAME.");
 }
 
-/** What is said of the place holds for what the thread is about, too. */
+/** A typed cluster or namespace also filters the thread's objects. */
 function isWhere(object: ObjectRef, { cluster, namespace }: Wanted): boolean {
   return (cluster === null || object.cluster === cluster) && (namespace === null || object.namespace === namespace);
 }
@@ -86,7 +86,7 @@ function fits(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
   return spec.kinds.length === 0 || [...spec.kinds, ...(spec.otherwise ?? [])].includes(resourceName(object));
 }
 
-/** The words of the clusters' own kinds, when the text's first word is not a built-in one and no namespace either. */
+/** Returns the clusters' own kind names, if the text's first word is neither a built-in kind nor a namespace. */
 async function kindWordsOf(clusters: Clusters, text: string): Promise<ReadonlySet<string>> {
   const [first = "", ...others] = text.slice(text.indexOf(":") + 1).split("/");
   const words = new Set<string>();

@@ -1,4 +1,4 @@
-// `get operator`, and `apply` of an operator's manifest: a system's verb by another spelling, only where that system is configured.
+// Rewrites commands such as `get operator` to the verb of an outside system, if that system is configured.
 
 import type { CommandInput } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -27,7 +27,7 @@ export function spelledOut({ verbs, systems }: Omit<Known, "manifests">, text: s
   );
 }
 
-/** A command in the configuration must not change its meaning when a system is added, so it is told to say which it means. */
+/** Refuses such a spelling in the configuration, where adding a system must not change what a command means. */
 export function whyAmbiguous(text: string, verbs: Verbs, isConfigured: (system: string) => boolean): Refusal | null {
   const own = byWords(offeredOf(verbs, isConfigured), text)?.trim();
   if (own === undefined) return null;

@@ -1,4 +1,4 @@
-// `run restore` means the runbook; a CronJob is named with its kind or its place.
+// Reads `run NAME` as `run runbook NAME`. A CronJob must be named with its kind or scope.
 
 const notRunbook = /^(runbook|cronjobs?(\.batch)?|cj)$|^-|[/:]/i;
 

@@ -1,4 +1,4 @@
-// Targets that are no object: a cluster alone, or a namespace.
+// Resolves targets that name a cluster or a namespace instead of an object.
 
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

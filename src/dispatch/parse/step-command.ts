@@ -1,4 +1,4 @@
-// Which commands may be a step of a runbook.
+// Checks whether a command may be a step of a runbook or a schedule.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";

@@ -2,11 +2,11 @@
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { TargetSpec } from "../../core/verbs/params.ts";
 
-/** What the place where it was said adds to what was said. */
+/** The defaults that the thread, incident or channel adds to a command. */
 export interface PlaceContext {
   /** The objects that the thread is about. */
   readonly objects: readonly ObjectRef[];
-  /** The incident's, as a target is typed. */
+  /** The incident's service, written as a target. */
   readonly service?: string;
   readonly cluster: string | null;
   readonly namespace: string | null;

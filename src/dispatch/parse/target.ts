@@ -1,4 +1,4 @@
-// From `[cluster:][namespace/][kind/]name` to its parts.
+// Parses a target of the form `[cluster:][namespace/][kind/]name`.
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 
@@ -58,7 +58,7 @@ function badName(text: string, part: string): Refusal {
   );
 }
 
-/** What cannot be seen, as an escape. */
+/** Escapes every character that is not printable ASCII. */
 function visible(text: string): string {
   return text.replaceAll(/[^\x20-\x7e]/gu, (char) => `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`);
 }

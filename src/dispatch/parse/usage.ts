@@ -1,4 +1,4 @@
-// Usage lines and the catalogue of verbs, generated from the actions themselves.
+// Generates usage lines and the catalogue of verbs from the verbs' definitions.
 
 import type { VerbEntry } from "../../core/ports/requests.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// What somebody reads who left a word out, or typed a wrong one: the whole command, with what they typed and, for the rest, what an example has.
+// Builds the hint for a missing or wrong argument: the whole command as typed, completed from an example.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -13,7 +13,9 @@ import { nameOfWord } from "./usage.ts";
 /** `typed` holds what was found since, such as the object that the thread is about. */
 export type Incomplete = Parsed;
 
-/** A target that was left out, or of which only the kind or the namespace was said; any other refusal is as it was. */
+/**
+ * Improves the refusal for a target that is missing, or has only a kind or namespace. Other refusals stay as they are.
+ */
 export function needsTarget(said: Incomplete, key: string, refusal: Refusal): Refusal {
   const { action, typed, namespace } = said;
   const text = typed[key];
@@ -48,7 +50,7 @@ export function exampleText(said: Incomplete): string {
   return `Example: ${isBare && example !== undefined ? `\`/ops ${example}\`` : wholeCommand(said)}`;
 }
 
-/** To the refusal of a wrong word: all else as it was typed, and that word by its name, so that no guess is pasted. */
+/** Adds the command as typed to the refusal, with a placeholder for the wrong value, so that no guess is pasted. */
 export function withWholeCommand(said: Incomplete, refusal: Refusal): Refusal {
   const { action, typed } = said;
   const wrong = Object.entries(action.params).filter(

@@ -1,4 +1,4 @@
-// From what phones, Macs and Slack make of a command to plain words.
+// Normalises a command's text as Slack, phones and Macs deliver it, and splits it into tokens.
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 

@@ -1,4 +1,4 @@
-// What changed between two plans of one request, in lines for those who voted.
+// Describes for the voters what changed between two plans of one request.
 import { boundDifferences } from "../../changes/bound.ts";
 import { changeView } from "../../changes/view.ts";
 import { briefValue } from "../../changes/words.ts";
@@ -11,7 +11,7 @@ import { riskContent } from "./plan-digest.ts";
 
 const mostLines = 30;
 
-/** Whatever the digest covers is named: by none of these lines may an approval be asked for anew. */
+/** Names every difference that the digest covers, so that no approval is requested again without a reason. */
 export function planChanges(before: Plan, after: Plan): readonly string[] {
   const lines: string[] = [];
   if (before.title !== after.title) lines.push(`“${before.title}” became “${after.title}”`);
@@ -72,7 +72,7 @@ function otherLines(before: Plan, after: Plan): readonly string[] {
     .map(([name]) => `${name} changed`);
 }
 
-/** What changed beside the meaning: fields of the objects that the calls do not touch. For the record. */
+/** Lists changed fields that the calls do not touch and the digest does not cover. For the audit log. */
 export function planDrift(before: Plan, after: Plan): readonly string[] {
   const now = new Map(objectChanges(after.changes).map((change) => [nameOf(change), change]));
   return objectChanges(before.changes).flatMap((change) => {

@@ -1,4 +1,4 @@
-// What a plan works on, as keys of locks and of turns.
+// Computes the keys by which a plan's targets are locked and its execution is queued.
 
 import { changeView } from "../../changes/view.ts";
 import { fullName } from "../../core/kube/kube.ts";

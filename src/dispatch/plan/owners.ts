@@ -1,4 +1,5 @@
-// Before any change: would the object's owner revert it? An object that names no owner costs no call.
+// Checks before a change whether the object's owner, such as a GitOps app, would revert it.
+// An object that names no owner costs no call.
 
 import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// What of a plan carries meaning: the content of its digest.
+// Computes a plan's digest from the parts that approvers agree to.
 
 import type { Identities } from "../../changes/change-view.ts";
 import { effectGoalContent } from "../../changes/effect.ts";
@@ -45,7 +45,7 @@ export function planDigest(plan: Meaning, key: string, identities: Identities): 
   });
 }
 
-/** What the person may do today is not part of it: that changes by itself, and what is given does not. */
+/** Leaves out the person's current rights: they change by themselves, and the granted ones do not. */
 function accessContent({ kind, grant, role, beneficiary, credential, lengthMs, rules }: PlannedAccess): JsonObject {
   const { userId } = beneficiary;
   return { kind, grant, role, userId, credential, lengthMs, rules: rules.map(ruleJson) };
@@ -55,17 +55,17 @@ function accessContent({ kind, grant, role, beneficiary, credential, lengthMs, r
 const ofPods: ReadonlySet<RiskFact["kind"]> = new Set(["pod-privileged", "host-path", "host-namespace"]);
 
 /**
- * What the catalogue says of a kind follows from what is in the digest already. It may grow while a request waits: what was
- * countersigned without a high risk that is known by now is asked for anew, and nothing less undoes it. Whether a disruption
- * budget allows any follows from which pods are ready, which changes by itself. What is known against a revision
- * depends on what is still stored and who may read it, and the revision itself is in the digest.
+ * Decides which risks enter the digest. Catalogue risks follow from what the digest already covers, and the catalogue
+ * may grow while a request waits. A newly known high risk needs a new approval; nothing less does.
+ * Whether a disruption budget blocks depends on which pods are ready, which changes by itself. What is known against a
+ * revision depends on what is still stored and who may read it, and the revision itself is in the digest.
  */
 function isMeaning({ kind, level, catalogued }: RiskFact): boolean {
   if (kind === "pdb-blocks" || kind === "bad-revision") return false;
   return catalogued !== true || level === "high" || ofPods.has(kind);
 }
 
-/** Which fields are taken from whom is itself what is countersigned; of the others the words may change with the world. */
+/** Which fields are taken from whom is part of the approval. The wording of other risks may change by itself. */
 export function riskContent(risk: RiskFact): string {
   return risk.kind === "takes-fields" ? `${risk.kind}: ${risk.says}` : risk.kind;
 }
@@ -74,7 +74,7 @@ function goalContent(goal: Goal, changes: readonly PlannedChange[], identities: 
   if (goal.kind === "setting" || goal.kind === "procedure") return { ...goal };
   if (goal.kind === "effect") return effectGoalContent(goal, changes);
   const object = identityOf(goal.object, identities);
-  // The groups of a person are the IdP's, and may be others at the execution: whose access is looked at is meant.
+  // Leaves out the groups: they come from the IdP, and may differ at execution.
   if (goal.kind === "access") return { kind: goal.kind, object, user: goal.subject.user };
   return { ...goal, object };
 }

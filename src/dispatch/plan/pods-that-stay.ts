@@ -1,4 +1,4 @@
-// Which ready pods a new pod template replaces: going back from a rollout that is stuck leaves those that never went.
+// Counts the ready pods that a new pod template keeps or replaces, as when a stuck rollout is rolled back.
 
 import { mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
@@ -36,7 +36,9 @@ export function trueOf(risks: readonly RiskFact[], changes: readonly PlannedChan
   return risks.filter(({ kind, object }) => kind !== "pdb-blocks" || !spared.has(object));
 }
 
-/** As though every pod were replaced: pods become ready by themselves, and the change that was countersigned is the same. */
+/**
+ * Drops the pod counts, as if every pod were replaced. Readiness changes by itself, and the approved change does not.
+ */
 export function whicheverAreReady(changes: readonly PlannedChange[]): readonly PlannedChange[] {
   return withObjects(changes, ({ pods: _pods, ...others }) => others);
 }

@@ -1,4 +1,4 @@
-// From an invocation to a plan: observe, decide, dry-run, risk facts, digest. Nothing is changed.
+// Builds a plan from an invocation: observes, decides, dry-runs, adds risks and a digest. It changes nothing.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { asApproved } from "../../changes/bound.ts";
@@ -40,7 +40,7 @@ export interface Preparing {
   /** As the action's own params read them, targets resolved. */
   readonly args: unknown;
   readonly asking: Asking;
-  /** Of the request: secret values enter the digest under it. */
+  /** The request's key. Secret values enter the digest as HMACs under it. */
   readonly digestKey: string;
 }
 
@@ -122,7 +122,7 @@ function sortRisks(risks: readonly RiskFact[]): readonly RiskFact[] {
   return [...seen.values()].sort((a, b) => levels[a.level] - levels[b.level]);
 }
 
-/** Only what the action said it needs: nothing else is within its reach. */
+/** Returns only the ports that the verb declares, so it can reach nothing else. */
 export function only(ports: Ports, needs: readonly (keyof Ports)[]): Partial<Ports> {
   return Object.fromEntries(needs.map((name) => [name, ports[name]])) as Partial<Ports>;
 }
@@ -163,7 +163,7 @@ async function preview(
   return { ...change, after: steady(change, first, second, unstable), ...(await podsOf(clusters, change, first)) };
 }
 
-/** Which clusters and systems these are now: what was countersigned for one is not done to another that took its name over. */
+/** Identifies the clusters and systems, so that an approval never applies to another one that took over the name. */
 async function identitiesOf(
   { effects }: Pick<Deps, "effects">,
   { clusters }: Pick<Ports, "clusters">,

@@ -1,4 +1,4 @@
-// What is asked of the policy: about a plan with all its objects, or about the scope of a read.
+// Builds the question for the policy, about a plan with all its objects or about the scope of a read.
 
 import { questionOf } from "../../approvals/policy/question.ts";
 import type { Where } from "../../changes/change-view.ts";
@@ -19,7 +19,7 @@ import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { stepQuestions, typedPlacesOf } from "./step-questions.ts";
 
-/** What of an invocation is asked about: a stored one has no more, when its verb is gone. */
+/** The part of an invocation that the policy needs. A stored one has no more than this once its verb is gone. */
 export interface Verb {
   readonly action: Pick<AnyAction, "name" | "kind" | "params" | "intent" | "alsoDecidedAs">;
   readonly invocation: Invocation;
@@ -30,18 +30,18 @@ export interface Asked {
   readonly now: number;
   readonly dryRun: boolean;
   readonly reason?: string | null;
-  /** Of a step: rules can name its runbook, as an argument. */
+  /** For a runbook step, the runbook's name. Rules can match it as an argument. */
   readonly runbook?: string | undefined;
 }
 
-/** What people and places are looked up in. */
+/** The ports in which people, clusters and systems are looked up. */
 export interface World {
   readonly clusters: Clusters;
   readonly people: Pick<People, "person">;
   readonly effects: Effects;
 }
 
-/** Whoever gains access is looked up as they are now: a refusal where that can't be known, so that nobody is let unseen. */
+/** Looks up the beneficiary's current identity, and refuses if that fails, so that nobody gains access unchecked. */
 export async function questionAbout(
   { clusters, people, effects }: World,
   invoked: Verb,
@@ -100,7 +100,7 @@ export function whereOf({ clusters, effects }: Omit<World, "people">): Omit<Wher
   };
 }
 
-/** What of a question stands in a plan: a place for each state of each object, and what is dangerous. */
+/** Returns the parts of a question that come from a plan: a place for each state of each object, and the risks. */
 export function aboutPlan(
   plan: Pick<Plan, "changes" | "access" | "risks">,
   world: Omit<Where, "namespace">,
@@ -130,7 +130,9 @@ function risksOf({ risks }: Pick<Plan, "risks">): Pick<Question, RisksAsked> {
   };
 }
 
-/** What a grant gives, it gives where its binding stands: nobody writes rules or freezes for where accounts happen to be kept. */
+/**
+ * A grant applies in the namespace of its binding. Nobody writes rules or freezes for where service accounts are kept.
+ */
 function placeOfBinding({ changes }: Pick<Plan, "changes">): string | null | undefined {
   return objectChanges(changes).at(-1)?.object.namespace;
 }
@@ -168,7 +170,7 @@ export function inSystem(system: string, { cluster, environment }: Pick<Place, "
   return { cluster, environment, namespace: null, kind: system, name: "", labels: {}, system };
 }
 
-/** Who lends their groups to somebody gives them something, too. */
+/** Builds the question for an immediate verb. For `delegate`, the delegate is the beneficiary. */
 export async function questionOfOwn(
   { clusters, people }: World,
   invoked: Invoked,

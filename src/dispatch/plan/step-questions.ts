@@ -1,4 +1,4 @@
-// What the policy is asked about the steps of a runbook or a schedule, each question once.
+// Builds the policy questions for the steps of a runbook or a schedule, without duplicates.
 
 import { withTypedPlaces } from "../../changes/implied.ts";
 import { placesOfSteps } from "../../changes/procedure.ts";

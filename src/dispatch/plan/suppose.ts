@@ -1,4 +1,4 @@
-// What nobody has asked for yet, as the bot would ask the policy about it: for `can-i`, `freezes`, `policy why` and cases.
+// Simulates the policy question of a command that nobody ran, for `can-i`, `freezes`, `policy why` and policy tests.
 import { type Asked, questionOf } from "../../approvals/policy/question.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
@@ -16,8 +16,8 @@ export interface Supposing {
 }
 
 /**
- * `asked` has people's words: its places are scopes and objects by name. What a verb of no place, a read, a grant or a change makes
- * of them is here what it is when the bot itself asks.
+ * `asked` holds scopes and objects as people name them. This builds the question that the bot would ask for that verb,
+ * be it a read, a grant, a change or a verb without a target.
  */
 export function suppose(supposing: Supposing, asked: Omit<Asked, "verbKind">): Question {
   const { waiting, ...others } = asked;
@@ -25,7 +25,7 @@ export function suppose(supposing: Supposing, asked: Omit<Asked, "verbKind">): Q
   if (action === undefined) throw new Error(`${asked.verb} is no verb`);
   if (asked.verb !== "breakglass")
     return supposed(supposing, action, { typed: asked.verb, ...others, verbKind: action.kind });
-  // Of its own, break-glass has no place: it is about the plan of what waits.
+  // Break-glass has no place of its own. It is decided on the plan of the waiting request.
   if (waiting === undefined) return questionOf({ ...others, verbKind: action.kind });
   const plan = suppose(supposing, { ...others, verb: waiting });
   return { ...plan, verb: asked.verb, verbKind: action.kind, waiting: plan.verb };

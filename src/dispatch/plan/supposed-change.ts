@@ -1,4 +1,4 @@
-// What a change would ask the policy, as far as the verb's definition tells without a plan.
+// Simulates the policy question of a change from the verb's definition alone, without a plan.
 import { countsAsApply, withTypedPlaces } from "../../changes/implied.ts";
 import { singularOf } from "../../core/kube/kube.ts";
 import type { Implied, Place, Question } from "../../core/policy/policy.ts";

@@ -1,4 +1,4 @@
-// The plan of a grant that nobody has asked for yet: the same objects as the real one, as far as the policy looks at them.
+// Simulates the plan of a grant, with the same objects as a real one as far as the policy looks at them.
 import type { Asked } from "../../approvals/policy/question.ts";
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { type GrantKinds, grantChanges } from "../../changes/grants/grant-objects.ts";
@@ -12,7 +12,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
-/** Where no role of the catalogue is named, it is one that nothing is known of. */
+/** If no catalogue role is named, a role with unknown rights is assumed. */
 export function supposedGrant(
   { roles, namespace: accountNamespace }: Pick<AccessConfig, "roles" | "namespace">,
   { verb, args, places }: Pick<Asked, "verb" | "args" | "places">,
@@ -45,7 +45,7 @@ export function supposedGrant(
   return { changes, access, risks: riskFactsOf(changes, access) };
 }
 
-/** Its id is known when it is asked for. */
+/** A grant gets its id only when it is requested. */
 const unnamed = "r-…" as RequestId;
 const somebody = { human: asHumanId(""), userId: "", name: "somebody" };
 const member = { id: "", name: "somebody" };

@@ -1,4 +1,4 @@
-// Makes any plan that changes a Deployment name and follow the Rollouts that run its pods, whichever verb made it.
+// Makes any plan that changes a Deployment name and watch the Argo Rollouts that run its pods.
 
 import { goalOf } from "../../changes/drafts/argo-rollout.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";

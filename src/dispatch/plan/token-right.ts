@@ -4,7 +4,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import { type Change, type Draft, objectChanges } from "../../core/records/plan.ts";
 import type { Refusal } from "../../core/refusal.ts";
 
-/** Whether whoever asks may have the token made once it is approved; null when they may, or when none is given. */
+/** Checks that the requester may create the token after approval. Null if they may, or if the plan gives no token. */
 export async function whyNoToken(
   clusters: Clusters,
   draft: Pick<Draft, "access" | "changes">,

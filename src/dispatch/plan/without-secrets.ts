@@ -1,4 +1,4 @@
-// A plan with what people may see of its objects, beside what is compared and sent.
+// Adds to a plan the copies of its objects that people may see, with secret values hidden.
 
 import { asShown } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
@@ -9,8 +9,8 @@ import { objectChanges, type Plan, withObjects } from "../../core/records/plan.t
 import { secretValuesIn } from "../../kubernetes/redact-values.ts";
 
 /**
- * Objects of one plan are shown together: what a Secret among them holds is hidden in all. The digest is of the objects
- * themselves, and a plan that holds more than it shows is stored encrypted.
+ * A Secret's values are hidden in all objects of the plan. The digest covers the real objects, and a plan that holds
+ * more than it shows is stored encrypted.
  */
 export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
   // A release is the only change of its plan.

@@ -1,4 +1,4 @@
-// `can-i` and `freezes`: the question that the bot would ask the policy about a command that nobody has typed yet.
+// Builds the simulated policy question for `can-i` and `freezes`, from the live target and the person's identity.
 
 import { boundRules } from "../../changes/grants/catalogue-role.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
@@ -55,7 +55,7 @@ async function whoGains({ people }: Wondering, userId: string | null): Promise<A
 
 type PlacesFor = (operation: "update" | "delete") => readonly Place[];
 
-/** An object as a change would find it, read once with the asker's own rights; what they may not see is taken for unknown. */
+/** Reads the object once, with the requester's own rights. What they may not see counts as unknown. */
 export async function placesSeen(clusters: Clusters, target: Target): Promise<PlacesFor> {
   const places = placesOf(clusters, target);
   const live = target.kind === "object" ? await readLive(clusters, target.object) : null;

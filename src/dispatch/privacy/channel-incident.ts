@@ -1,4 +1,4 @@
-// The incident of a command's channel. The store may be what is down, so reads go on with what was last known.
+// Finds the incident of a command's channel. If the store is down, reads use the last known one.
 
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
@@ -39,7 +39,7 @@ export async function incidentForCommand(
   }
 }
 
-/** What these answer is about the asker, or repeats the channel. */
+/** These verbs answer about the requester, or repeat what the channel has seen. */
 const personal: readonly string[] = [
   "help",
   "whoami",

@@ -1,4 +1,4 @@
-// Commands that name a private request or incident, or are typed in the channel of one.
+// Hides the details of commands that name a private request or incident, or are typed in its channel.
 
 import { parseRequestId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
@@ -42,7 +42,7 @@ export function withoutDetails(reply: Reply, verb: string, hidden: string): Repl
   return { ...reply, refusal: refuse(code, `The bot refused “${verb}” (${code}). ${hidden}`, "Ask a member.") };
 }
 
-/** For the details of a command's audit record: they keep its words out of the audit channel and of `audit`. */
+/** Returns audit details that keep a private command's text out of the audit channel and out of `audit`. */
 export async function privacyOf(deps: Deps, parsed: Parsed, channelId: string): Promise<JsonObject> {
   const { incidents } = deps.store;
   // The id of a follow-up begins with that of its incident.

@@ -1,4 +1,4 @@
-// Every message about a request passes here before it is stored. Of a private one, only the id leaves the incident.
+// Wraps the store so that messages about a private request show only its id outside the incident.
 
 import { diffAttachment } from "../../changes/render/request.ts";
 import type { RequestId } from "../../core/ids.ts";

@@ -24,7 +24,7 @@ export async function isMember(
   }
 }
 
-/** Whether an answer to this person, in this place, may tell of it. */
+/** Whether an answer to this person, in this channel, may mention the incident. */
 export async function mayKnow(
   deps: Pick<Deps, "rooms">,
   incident: Incident,

@@ -1,4 +1,4 @@
-// Whether a request is private, and where its cards are.
+// Finds whether a request belongs to a private incident, and where its cards go then.
 
 import type { IncidentReads } from "../../core/ports/incidents.ts";
 import type { Incident } from "../../core/records/incident.ts";

@@ -1,4 +1,4 @@
-// The ports of a read, without the private requests that its readers must not see. No verb needs to know of privacy.
+// Wraps the ports of a read to hide private requests from its readers, so that no verb needs to know of privacy.
 import type { Message } from "../../core/messages/message.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { Deps } from "../deps.ts";

@@ -1,4 +1,4 @@
-// What one answer may show of private incidents and their requests.
+// Decides which private incidents, requests and audit records one answer may show.
 
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// All that people outside a private incident are told of it.
+// The only texts that people outside a private incident see about it.
 
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -1,11 +1,11 @@
-// What people read when they are asked to countersign: who, what, why they, and until when.
+// Renders the messages that ask people to approve a request: what it is, why they are asked, and until when.
 import type { Ringing } from "../../approvals/lifecycle/events.ts";
 import { listed } from "../../approvals/quorum/who-can.ts";
 import { bold, code, type Message, message, person, type Text, time } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { LinkTo } from "./digest.ts";
 
-/** In the card's thread: those who are rung are mentioned, the others named in plain words. */
+/** Posted in the card's thread. People to notify are mentioned; the others are named in plain text. */
 export function askingMessage(request: Request, ringing: Ringing): Message {
   const { mentioned, named } = ringing;
   const mentions: Text = mentioned.flatMap(({ userId }) => [person(userId), " "]);

@@ -1,4 +1,4 @@
-// One readable line per audit record, for the audit channel: the record holds everything, the line what people look for.
+// Renders an audit record as one readable line for the audit channel.
 
 import { Names } from "../../audit/told/say.ts";
 import { clauseOf, sentence } from "../../audit/told/sentence.ts";

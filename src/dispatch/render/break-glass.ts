@@ -1,4 +1,4 @@
-// What is said about break-glass: the form's body, the alarm, and the words about its review.
+// Renders the break-glass form, its alarm and the messages about its review.
 
 import { reviewers } from "../../approvals/lifecycle/review.ts";
 import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
@@ -7,7 +7,7 @@ import { bold, code, type Message, message, type Part, person, time } from "../.
 import type { Review } from "../../core/records/break-glass.ts";
 import { type Request, standingGlass } from "../../core/records/request.ts";
 
-/** Everything that whoever types the confirmation must have read, from the record. */
+/** Everything that a person must read before typing the confirmation, from the stored request. */
 export function offerMessage(request: Request, missing: string): Message {
   return message(`Break-glass on ${request.id}`, [
     {
@@ -66,7 +66,7 @@ export function alarmMessage(request: Request, review: Review, untold: readonly 
   return message(`Break-glass by ${review.by.name}: ${request.plan.title}`, parts);
 }
 
-/** The admin has to mend the policy; whoever reads it may know whom to tell meanwhile. */
+/** The admin has to fix the policy. Meanwhile a reader may know whom to notify. */
 function untoldParts(untold: readonly string[]): readonly Part[] {
   if (untold.length === 0) return [];
   return [{ kind: "text", icon: "warn", text: [untoldWords(untold)] }];

@@ -1,4 +1,4 @@
-// What a card and the vote form say of the request's incident.
+// Renders the lines about a request's incident on its card and in the vote form.
 
 import type { Part } from "../../core/messages/message.ts";
 import { procedureIn } from "../../core/records/plan.ts";

@@ -1,4 +1,4 @@
-// A plan on its card, for a phone: what changes in a few lines, and the risks that it brings. The form and `request` show all of it.
+// Renders a plan's changes and risks for its card, short enough for a phone. The form and `request` show it all.
 
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
@@ -40,7 +40,7 @@ function canaryParts({ end }: Plan): readonly Part[] {
   return end?.canary === undefined ? [] : canaryTerms(end.canary).map((line) => ({ kind: "text", text: [line] }));
 }
 
-/** What was so before is not what an approver decides about: one line, and the rest is a tap away. */
+/** Approvers do not decide on risks that already existed, so these get one line. */
 function knownParts({ risks }: Plan): readonly Part[] {
   const known = new Set(risks.filter((risk) => risk.isKnown === true).map(({ kind }) => kind));
   if (known.size === 0) return [];
@@ -49,7 +49,7 @@ function knownParts({ risks }: Plan): readonly Part[] {
   return [{ kind: "small", text: [`${none}${stay}: ${[...known].join(", ")}`] }];
 }
 
-/** What gives access is told by what somebody gains; the objects that bring it about stand in the form. */
+/** Access is shown as what the person gains. Its objects are listed in the form. */
 function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): readonly Part[] {
   if (isAccess || objects.length === 0) return [];
   const [only] = objects;

@@ -1,4 +1,4 @@
-// The living message of a request, from asking to its verified end.
+// Renders a request's card, which is updated until the request ends, and the replies to its requester.
 
 import { demandWords } from "../../approvals/quorum/may-vote.ts";
 import {
@@ -212,11 +212,11 @@ export interface AskedFacts {
   readonly request: Request;
   readonly standing: Standing | null;
   readonly approvalsChannel: string;
-  /** Why nothing starts now, whoever approves it; null where nothing is in the way. */
+  /** Why nothing starts now, even if approved; null if nothing is halted. */
   readonly halted: string | null;
 }
 
-/** What the asker reads at once, where they asked. */
+/** The immediate reply to the requester, where they typed the command. */
 export function askedMessage({ request, standing, approvalsChannel, halted }: AskedFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: commands(halted) }];
   if (request.requirement === null && halted !== null)
@@ -258,7 +258,7 @@ export function askedMessage({ request, standing, approvalsChannel, halted }: As
   ]);
 }
 
-/** The same command typed again: what it means is there already. */
+/** The reply to a repeated command whose request already exists. */
 export function askedBeforeMessage(
   first: Request,
   { missing, link }: { readonly missing: string; readonly link: string | null },

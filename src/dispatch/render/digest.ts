@@ -1,4 +1,4 @@
-// What waits for one person, as the one direct message that tells it.
+// Renders the direct message that lists the requests waiting for one person.
 
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { askerName } from "../../core/records/agent.ts";
@@ -7,7 +7,7 @@ import type { Request } from "../../core/records/request.ts";
 /** The address of a message in Slack, or null before it is posted. */
 export type LinkTo = (place: { readonly channelId: string; readonly ts: string | null }) => string | null;
 
-/** More are counted: one message holds so many with room to spare. */
+/** Further requests are only counted. This many fit in one message with room to spare. */
 const linesMost = 15;
 
 export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Message {

@@ -1,4 +1,4 @@
-// What a grant's holder is told: that it is active, that it ends soon, that it has ended.
+// Renders the messages to a grant's holder: it is active, was extended, ends soon or has ended.
 
 import { doneButton, fetchButton, isToFetch } from "../../changes/render/grant.ts";
 import { type Button, code, type Message, message, type Span, time } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// A plan shown without asking anybody: a dry run.
+// Renders the reply to a dry run: the plan, and the approvals that it would need.
 
 import { rulesWords } from "../../approvals/policy/explain.ts";
 import { diffAttachment, planParts, saidText } from "../../changes/render/request.ts";
@@ -9,7 +9,7 @@ import type { Plan } from "../../core/records/plan.ts";
 export interface WouldBe {
   /** The approvals that are needed, in words. */
   readonly missing: string;
-  /** The freeze that would refuse it now, if it were meant. */
+  /** The freeze that would block a real run now. */
   readonly frozen: Freeze | null;
   /** Why nothing starts now; null where nothing is halted. */
   readonly halted: string | null;

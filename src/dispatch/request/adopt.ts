@@ -1,4 +1,4 @@
-// Where cards stand: recorded when one was posted, and looked for at the start where a killed process did not come to record it.
+// Records where a request's card was posted, and finds posted cards that a killed process failed to record.
 
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { SentMessage } from "../../core/records/outbox.ts";
@@ -15,7 +15,7 @@ export async function posted(deps: Deps, sent: SentMessage): Promise<void> {
   if (request !== null && !isOver(request) && sent.key === cardKey(request)) await stands(deps, request, sent);
 }
 
-/** Where the card of the request's version stands: for the first time, or anew after somebody deleted it. */
+/** Records the card's position, the first time or after somebody deleted it and it was posted again. */
 async function stands(deps: Deps, request: Request, { ts }: SentMessage): Promise<void> {
   if (request.postedAt === null) {
     await transition(
@@ -36,12 +36,12 @@ async function stands(deps: Deps, request: Request, { ts }: SentMessage): Promis
 const page = 50;
 const againMs = 5_000;
 const sweepMs = 15_000;
-/** More than that wait for their card only where Slack takes none. */
+/** More requests wait for their card only while Slack accepts none. */
 const sweptMost = 100;
 
 /**
- * Killed between Slack's answer and its record: the outbox knows where the card stands, the request does not yet. All that are open
- * are looked at, page by page, while the bot is at work already; resolves when it is done, or was told to stop.
+ * After a crash between Slack's answer and its record, the outbox knows the card's position and the request does not.
+ * This pages through the open requests while the bot is already running, and resolves when done or stopped.
  */
 export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void> {
   let after: Pick<Request, "id" | "createdAt"> | null = null;
@@ -61,8 +61,8 @@ export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void
 }
 
 /**
- * A card that stands while its record could not be written, or whose sender died just then: nobody could vote on it, for ever. When a
- * person has had a restored log go on, cards are to be posted anew.
+ * Periodically records cards whose record failed or whose sender died, or nobody could ever vote on them. It also
+ * reposts cards after a person has unlocked a restored audit log.
  */
 export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void> {
   let wasSealed = deps.sealedBecause() !== null;
@@ -81,7 +81,7 @@ export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void>
   }
 }
 
-/** What is wrong with one keeps nobody from the others; without the store all of them wait. */
+/** One request's failure does not stop the others. A store outage stops them all. */
 function passOver({ log }: Deps, { id }: Request): (error: unknown) => void {
   return (error) => {
     if (error instanceof StoreUnavailable) throw error;

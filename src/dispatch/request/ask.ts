@@ -1,4 +1,4 @@
-// Asking: a plan and its decision become a stored request with a card.
+// Stores a plan and its policy decision as a new request, with its card.
 
 import { openRequest } from "../../approvals/lifecycle/open-request.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -41,7 +41,7 @@ export interface Ask {
   /** Of a step or a next stage: the incident of the request that it follows from. */
   readonly incident?: string | undefined;
   readonly digestKey: string;
-  /** The same on every repetition of one delivery: the second one asks nothing. */
+  /** The same for every retry of one delivery, so that a retry creates no request. */
   readonly deliveryKey: string;
   readonly proposal?: Proposing | undefined;
   /** A command of a person or an agent, which can be answered by pointing to anybody's request for the same change. */
@@ -52,16 +52,16 @@ export interface Ask {
   readonly step?: { readonly under: Under; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
 }
 
-/** Asked for already, and not over: nothing was asked a second time. */
+/** The same change is already requested and still open. No new request was made. */
 export interface AskedBefore {
   readonly kind: "asked-before";
   readonly first: Request;
 }
 
-/** By this very delivery: nothing is asked a second time. */
+/** This delivery was already handled. No new request was made. */
 export interface Seen {
   readonly kind: "seen";
-  /** What it asked for, while that waits for votes; else null. */
+  /** The request that it created, while that waits for votes; else null. */
   readonly waiting: RequestId | null;
 }
 
@@ -72,7 +72,7 @@ export async function ask(deps: Deps, asked: Ask): Promise<Request | Refusal | A
   if (isRefusal(people)) return people;
   const { step } = asked;
   if (step !== undefined && asked.plan.triggeredBy !== undefined) return notAsStep();
-  // What needs nobody's approval keeps its card where it was asked; the rest goes where people countersign.
+  // A request without approvals keeps its card where it was typed. Others go to the approvals channel.
   const staysHere = asked.asking.incident?.isPrivate === true || (requirement === null && step === undefined);
   const channelId = staysHere ? asked.askedIn.channelId : deps.channels.approvals;
   const incident = asked.incident ?? asked.asking.incident?.id;

@@ -1,4 +1,4 @@
-// The same command typed again, as people do when Slack says that the first one failed: it means the request that is there.
+// Finds the open request that a person's repeated command means, as when Slack wrongly reported a failure.
 
 import type { RequestId } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
@@ -11,14 +11,14 @@ import type { Request, RequestState } from "../../core/records/request.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { undated } from "../../kubernetes/history.ts";
 
-/** Once it is decided, the same change may well be wanted once more; Slack's error, and typing again, take moments. */
+/** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
 const typedAgainMs = 2 * 60_000;
 
 export const waiting: readonly RequestState[] = ["planned", "pending"];
 export const underWay: readonly RequestState[] = ["approved", "executing", "verifying"];
-/** Of one person and one object, the newest first. */
+/** How many requests of one person and one object are compared, newest first. */
 const looked = 10;
-/** Of one person: more than anybody has waiting at a time. */
+/** How many waiting requests of one person are searched: more than anybody has at a time. */
 const lookedOfAll = 50;
 
 type Reads = Pick<RequestReads, "list">;

@@ -1,4 +1,4 @@
-// A ring is due: who can help is looked up now, and of them those who are to be asked are asked.
+// The job that notifies a request's approvers at each escalation level, looking up who can approve at that time.
 
 import type { Ring } from "../../approvals/lifecycle/events.ts";
 import { readRingJob } from "../../approvals/lifecycle/rings.ts";
@@ -19,7 +19,7 @@ import { gatherMs, rangNow } from "./digest.ts";
 import { remindDirectly, sendDirectCards } from "./direct-cards.ts";
 import { transition } from "./transition.ts";
 
-/** The directory is away for a moment: nobody is asked wrongly, and nobody forgotten. */
+/** Retry delay while the directory is down, so that nobody is asked wrongly or forgotten. */
 const againMs = 30_000;
 
 export async function ringDue(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
@@ -88,7 +88,7 @@ function groupsIn(candidates: readonly Candidate[], person: PersonRef): readonly
     .flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]);
 }
 
-/** They may not be able to countersign, but to find somebody; a group that can't be known is left out. */
+/** These people may be unable to approve, but can find somebody. A group that can't be looked up is left out. */
 async function escalation(deps: Deps, request: Request): Promise<readonly PersonRef[]> {
   const groups = request.requirement?.escalateTo ?? [];
   const members = await Promise.all(groups.map((group) => deps.people.members(group)));
@@ -98,7 +98,7 @@ async function escalation(deps: Deps, request: Request): Promise<readonly Person
     .filter(({ human }) => !isOwn(request, human) && !voted.has(human));
 }
 
-/** Whose phone rang a moment ago is told without another ring: the digest gathers it. */
+/** People who were notified a moment ago are named without a mention. Their digest lists the request. */
 async function apart(
   deps: Deps,
   people: readonly PersonRef[],

@@ -1,4 +1,4 @@
-// Who wrote the manifest that came along, or triggered the deployment.
+// Finds who wrote a request's manifest or triggered its deployment, since they may not approve it.
 
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { CommandInput } from "../../core/ports/surface.ts";
@@ -7,7 +7,10 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { whoTriggered } from "./deployments.ts";
 
-/** Everybody but the requester; who is not known, or no member, could not be kept from countersigning. */
+/**
+ * Lists all but the requester. Refuses for an author who is unknown or no member: they could not be kept from
+ * approving.
+ */
 export async function authorsOf(
   deps: Pick<Deps, "people" | "store">,
   document: CommandInput["document"],

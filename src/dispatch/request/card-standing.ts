@@ -1,4 +1,4 @@
-// What a card says of who is still needed: what is missing, who is on shift of them, and who else can.
+// Builds a card's status line: which approvals are missing, who of the approvers is on call, and who else can.
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import type { ShiftsByGroup } from "../../approvals/lifecycle/whom-to-ask.ts";
@@ -34,7 +34,7 @@ export async function cardStanding(
   return { missing: `${needed} (${whoCanWords(easiest, onShift)}${instead}${later})`, eligible, because: "" };
 }
 
-/** Of the groups that are asked and have a schedule. */
+/** Looks up who is on call in each required group that has a schedule. */
 export async function shiftsOf(
   deps: Pick<Deps, "policy" | "onCall" | "clock">,
   request: Pick<Request, "requirement">,

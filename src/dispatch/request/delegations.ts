@@ -1,4 +1,4 @@
-// Delegations made and taken back: the record, the row and what both people read, in one transaction.
+// Creates and ends delegations, each in one transaction with its audit record and the messages to both people.
 
 import { newDelegationId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
@@ -72,7 +72,7 @@ function made(
   return { id: newDelegationId(random), ...people, groups, reason, madeAt, until: madeAt + forMs, endedAt: null };
 }
 
-/** What is lent must be one's own: groups that others lent are not among `from.groups`. */
+/** A person can delegate only their own groups: delegated ones are not in `from.groups`. */
 function whyNot(
   { from, groups, forMs, reason }: Lend,
   to: Person,

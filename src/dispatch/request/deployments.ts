@@ -1,4 +1,4 @@
-// What the stored requests say about a waiting deployment: who triggered it, and whether it is decided.
+// Finds in the stored requests who triggered a waiting deployment and whether it is decided.
 
 import type { RequestReads } from "../../core/ports/store.ts";
 import type { TriggeredBy } from "../../core/records/ci.ts";

@@ -1,4 +1,4 @@
-// One direct message a person that says what waits for them, in place of ten pings: it lives, and goes quiet when nothing waits.
+// Keeps one direct message per person up to date with the requests that wait for them, instead of many pings.
 
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
@@ -10,13 +10,13 @@ import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
 
-/** What comes within this is gathered into the message that is there; what comes later is a new message, which notifies. */
+/** A request within this time is added to the existing message. A later one gets a new message, which notifies. */
 export const gatherMs = 2 * 60_000;
 
 /** More requests than this at once are counted, not looked at one by one. */
 const most = 100;
 
-/** Their phones ring with what is written in this transaction. Throws when somebody else has just written; then again. */
+/** Records that this transaction notifies these people. Throws on a concurrent write, and must then be retried. */
 export async function rangNow(tx: Tx, people: readonly PersonRef[], now: number): Promise<void> {
   for (const { userId } of people) {
     const known = (await tx.digests.get(userId)) ?? nothingTold(userId);
@@ -24,7 +24,7 @@ export async function rangNow(tx: Tx, people: readonly PersonRef[], now: number)
   }
 }
 
-/** Everybody who was asked about this request, and everybody whose message shows it. Twice changes nothing more. */
+/** Updates the digests of everybody who was asked about this request, or whose message shows it. Idempotent. */
 export async function bringUpToDate(deps: Deps, job: Job): Promise<void> {
   const request = await deps.store.requests.get(job.request);
   const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(job.request));

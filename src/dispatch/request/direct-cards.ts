@@ -1,4 +1,4 @@
-// The approvers of a private request get its card in a direct message, since they may be outside the incident.
+// Sends a private request's card to its approvers by direct message, since they may be outside the incident.
 
 import { notice } from "../../core/messages/notice.ts";
 import type { PersonRef } from "../../core/person.ts";
@@ -10,7 +10,7 @@ import type { Deps } from "../deps.ts";
 import { cardOf } from "./messages.ts";
 import { haltOver } from "./on-hold.ts";
 
-/** People with a veto get it too. False, and nobody gets it, while these are unknown. Twice sends it once. */
+/** People with a veto get it too. While they can't be looked up, this sends nothing and returns false. Idempotent. */
 export async function sendDirectCards(deps: Deps, request: Request, able: readonly PersonRef[]): Promise<boolean> {
   const vetoes = await Promise.all((request.requirement?.vetoGroups ?? []).map((group) => deps.people.members(group)));
   if (vetoes.some((found) => isRefusal(found))) return false;

@@ -1,4 +1,5 @@
-// Finds the open request that a new one would duplicate. The new one is then not stored, and its requester is pointed to the first.
+// Finds the open request that a new one would duplicate.
+// The new one is then not stored, and its requester is pointed to the first.
 
 import { reachesPlan } from "../../approvals/policy/break-glass.ts";
 import { covers } from "../../approvals/policy/steps.ts";

@@ -1,4 +1,4 @@
-// App Home: what waits for this person, what they asked for, what they may for a while, and what is temporary.
+// Renders App Home: requests that wait for the person, their own requests and access, and temporary settings.
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
@@ -82,7 +82,9 @@ async function generalParts(deps: Deps, person: Person): Promise<readonly Part[]
   return hidden === null ? haltAndFreezeParts(deps) : [{ kind: "small", text: [hidden] }];
 }
 
-/** Everybody has a Home: what is not about the person it shows to those alone whom a rule lets read the same. null: to this one. */
+/**
+ * Everybody has a Home, so general sections need a rule that allows the same read. Returns why one is hidden, or null.
+ */
 function whyHidden(deps: Deps, person: Person, verb: string): string | null {
   const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: askerOf(person) });
@@ -95,7 +97,7 @@ interface ForMe {
   readonly missing: string;
 }
 
-/** What this person could countersign now; first where they are on shift, then what ends soonest. */
+/** Lists what this person could approve now: on-call requests first, then by expiry. */
 async function waitingFor(deps: Deps, person: Person, pending: readonly Request[]): Promise<readonly ForMe[]> {
   const me = person.account.userId;
   const found = await Promise.all(

@@ -1,4 +1,4 @@
-// "I'm looking" and "Not me", pressed on a card: said to everybody by the card, and to the presser at once.
+// Handles the “I'm looking” and “Not me” buttons: updates the card, and replies to whoever pressed.
 import type { RequestId } from "../../core/ids.ts";
 import { code, message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";

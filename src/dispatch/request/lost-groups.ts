@@ -1,13 +1,13 @@
-// Requests that wait for a group which the policy has no more are ended with that reason: nobody could approve them.
+// Ends requests that wait for a group that the policy no longer has, since nobody could approve them.
 import { lostGroups } from "../../approvals/lifecycle/lost-groups.ts";
 import type { Digest } from "../../core/json/digest.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "./transition.ts";
 
 const everyMs = 5_000;
-/** What was approved may come back to waiting for its votes under the same policy: looked for once a minute. */
+/** An approved request may return to waiting for votes under the same policy, so the check also runs once a minute. */
 const everyRounds = 12;
-/** More requests wait nowhere: each is open for hours at the most. */
+/** No installation has more waiting requests: each is open for hours at most. */
 const most = 5_000;
 
 /** At the start, after each change of the policy, and every minute. */

@@ -1,4 +1,4 @@
-// What people are told of a request, as messages for the outbox: pure, so that whoever stores a step stores these with it.
+// Builds the outbox messages for a request's transitions. Pure, so that they are stored in the same transaction.
 
 import type { Effect } from "../../approvals/lifecycle/events.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
@@ -26,10 +26,10 @@ export function requestOfCard(key: string): RequestId | null {
   return kind === "card" ? parseRequestId(id) : null;
 }
 
-/** What a card is made with. */
+/** The dependencies for rendering a card. */
 export type CardDeps = Pick<Deps, "verbs">;
 
-/** What one effect of a step tells, and whom; nothing where it is about records, jobs or locks. */
+/** Returns the messages for one effect of a transition. Audit records, jobs and locks have none. */
 export function messagesOf(
   deps: CardDeps & Pick<Deps, "linkTo">,
   request: Request,
@@ -57,7 +57,7 @@ export function messagesOf(
 export interface Shown {
   readonly halted: Json | null;
   readonly progress?: Progress | null;
-  /** Who can countersign, where that was looked up. */
+  /** The missing approvals and who can give them, if that was looked up. */
   readonly missing?: string | undefined;
 }
 
@@ -97,7 +97,7 @@ function resultOf(deps: CardDeps, request: Request): readonly OutboxMessage[] {
   return [{ key: `result:${request.id}`, living: false, to, message: says, request: request.id, lane: "answer" }];
 }
 
-/** With the person named, so that it reaches them and stays part of the story. */
+/** Mentions the person in the card's thread, so that they are notified and the message stays with the request. */
 function told(request: Request, userId: string, says: string): OutboxMessage {
   const parts = [{ kind: "text", icon: "info", text: [person(userId), " ", ...sentence(says)] }] as const;
   return inThread(request, `tell:${request.id}:${request.revision}:${userId}`, message(says, parts));

@@ -1,4 +1,4 @@
-// What a halt means for a request: told wherever the request is shown, from the moment of the halt until the next start.
+// Reads the halt that applies to a request, and shows the request as on hold until the halt is lifted.
 
 import { isJsonObject, type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
@@ -17,7 +17,7 @@ export interface Halted {
   readonly store: Settings;
 }
 
-/** The stored halt that holds for what this requester asks, for `haltSays` and `haltIn`. Where both do, that of all changes. */
+/** Returns the stored halt that applies to this requester. A halt of all changes wins over a halt of agents. */
 export async function haltOver({ settings }: Settings, { agent }: Requester): Promise<Json | null> {
   const all = await settings.get("halted");
   return all !== null || agent === undefined ? all : settings.get("agents-halted");
@@ -47,7 +47,7 @@ function refusalOf(halted: Json): Refusal {
   );
 }
 
-/** Without a requester: of what people ask themselves. */
+/** Returns the text of the current halt, or null. Without a requester, only the halt of all changes counts. */
 export async function haltNow({ store }: Halted, requester: Requester = {}): Promise<string | null> {
   return haltSays(await haltOver(store, requester));
 }
@@ -63,7 +63,7 @@ export async function agentsHalted({ settings }: Settings): Promise<Refusal | nu
   return halted === null ? null : refusalOf(halted);
 }
 
-/** As it stands: what is approved and halted waits, also before its execution finds that out. */
+/** Shows an approved request as on hold during a halt, even before its execution notices. */
 export function asHalted(request: Request, halted: string | null): Request {
   const isDue = request.state === "approved" && (request.onHold === true || request.plan.notBefore === undefined);
   return halted === null || !isDue || changesOnlySettings(request.plan)

@@ -1,4 +1,4 @@
-// Decides a relaxed request again while it waits: at each vote, and when its incident changes.
+// Decides again on a waiting request that an incident relaxed: at each vote, and when the incident changes.
 
 import { powersAfter } from "../../approvals/lifecycle/powers.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -8,7 +8,7 @@ import { decideAgain } from "../decide/decide-again.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "./transition.ts";
 
-/** Denials that no sign-in and no waiting mends. */
+/** Denials that neither a sign-in nor waiting can fix. */
 const lasting: ReadonlySet<string> = new Set(["no-rule", "denied-by-policy", "over-limit"]);
 
 /** Answers the request as it is afterwards. Where nothing can be decided now, the decision before execution still holds it. */

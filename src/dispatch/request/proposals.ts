@@ -1,4 +1,4 @@
-// What agents have proposed before: a key finds its plan again, a loop stays one card, and one person's cards are limited.
+// Deduplicates agents' proposals by idempotency key and by content, and limits how many one person's agents make.
 
 import type { RequestReads, Tx } from "../../core/ports/store.ts";
 import {

@@ -1,4 +1,4 @@
-// The card again, with who can countersign or how far it is: only for showing, so never in the way of the record.
+// Updates a card with its possible approvers or its progress, outside the transaction that stores the request.
 
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { Request } from "../../core/records/request.ts";

@@ -1,4 +1,4 @@
-// Who else is told of a request: channels, people and groups that its policy names, once, after its card stands.
+// Notifies the channels, people and groups that a request's policy names, once, after its card is posted.
 import { askerText, noticeOf, stateOf } from "../../changes/render/request.ts";
 import { code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
@@ -9,14 +9,17 @@ import type { Deps } from "../deps.ts";
 /** A name that could not be looked up is looked up again, for as long as the request waits. */
 const againMs = 60_000;
 
-/** In the transaction that records that the card stands: no vote waits for names. A later version is not told again. */
+/**
+ * Runs in the transaction that records the posted card, so no vote waits for name lookups. Later versions notify
+ * nobody.
+ */
 export async function tellLater(tx: Tx, request: Request, now: number): Promise<void> {
   const { tell = [], tellPeople = [], tellGroups = [] } = request.requirement ?? {};
   if (request.version > 1 || tell.length + tellPeople.length + tellGroups.length === 0) return;
   await tx.jobs.put({ id: `tell:${request.id}`, kind: "tell", request: request.id, dueAt: now });
 }
 
-/** Doing it twice tells nobody twice. */
+/** Idempotent: nobody is notified twice. */
 export async function tellOthers(
   deps: Pick<Deps, "people" | "log" | "store" | "clock" | "nudge">,
   job: Job,
@@ -55,7 +58,7 @@ async function toTell(deps: Pick<Deps, "people" | "log">, request: Request): Pro
   return { to: [...new Set([...found, ...others])], isWhole };
 }
 
-/** null where there is none that the bot sees: the card stands where people countersign all the same. */
+/** Null if the bot sees no such channel. The card is in the approvals channel anyway. */
 async function channelOf(
   deps: Pick<Deps, "people" | "log">,
   request: Request,

@@ -1,4 +1,4 @@
-// What holds only for a while: the halt, freezes, who stands in for whom, and what was made in outside systems.
+// Lists halts, freezes, delegations and temporary things in outside systems, for App Home and `temp`.
 
 import { delegationPart } from "../../changes/render/delegation.ts";
 import { isJsonObject, type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
@@ -69,7 +69,7 @@ function freezePart({ name, reason, ends }: FreezeTimes): Part {
 
 type TemporaryView = Pick<Deps, "store" | "clock" | "policy" | "freezesNow" | "log">;
 
-/** Of the policy and of people; where people's can't be read, that is told by whoever wants to change something. */
+/** Freezes of the policy and of people. If they can't be read, this shows none; a change reports that problem. */
 async function frozenNow(deps: TemporaryView): Promise<readonly FreezeTimes[]> {
   return (await frozenOrToCome(deps)).filter((one) => one.inForce);
 }
@@ -79,7 +79,9 @@ async function frozenOrToCome(deps: TemporaryView): Promise<readonly FreezeTimes
   return isRefusal(all) ? [] : all;
 }
 
-/** Freezes in force, and those to come that somebody set, for `temp`; what the policy freezes again and again tells `freezes`. */
+/**
+ * Lists current freezes, and upcoming ones that people set, for `temp`. `freezes` shows the policy's recurring ones.
+ */
 export async function freezeThings(deps: TemporaryView): Promise<readonly TemporaryThing[]> {
   const all = await frozenOrToCome(deps);
   return all

@@ -1,4 +1,4 @@
-// One step in a request's life, stored with everything that follows from it in one durable transaction.
+// Applies one event to a request, and stores the new state with all its effects in one durable transaction.
 
 import type { Effect, LifeContext, LifeEvent, Stepped } from "../../approvals/lifecycle/events.ts";
 import { step } from "../../approvals/lifecycle/life.ts";
@@ -22,16 +22,16 @@ import { refreshCard } from "./refresh-card.ts";
 export interface TransitionOptions {
   /** Also looked up, besides those who voted. */
   readonly byUserId?: string;
-  /** More that belongs into the same transaction, after the step; a refusal takes all of it back. */
+  /** More work for the same transaction, after the transition. A refusal takes all of it back. */
   readonly also?: (tx: Tx, request: Request) => Promise<Refusal | null>;
 }
 
-/** Steps that count votes ask who people are now; the others must not wait for a directory, or be lost with it. */
+/** Events that count votes look up the voters. Other events must not wait for the directory, or fail with it. */
 const counting: ReadonlySet<LifeEvent["kind"]> = new Set([
   ...(["posted", "vote", "withdraw", "claim", "look", "break-glass", "decided-again"] as const),
 ]);
 
-/** Votes that came in while people were looked up are looked up too; more rounds than this are more votes than people. */
+/** Votes that arrive during the lookup cause another round. More rounds would mean more votes than people. */
 const rounds = 20;
 
 /**
@@ -47,7 +47,7 @@ export async function transition(
   for (let round = 1; round <= rounds; round += 1) {
     const looked = counting.has(event.kind) ? await lookedAt(deps, id, options) : null;
     if (looked === "not-there") return notThere(deps, id);
-    // Nobody's vote is given up for lost because the directory was away for a moment.
+    // No vote is discounted because the directory was down for a moment.
     if (looked !== null && looked.unknown !== null) return looked.unknown;
     const stepped = await stepStored(deps, id, { event, options, looked });
     if (stepped === "not-there") return notThere(deps, id);
@@ -87,7 +87,7 @@ async function stepStored(
   { event, options, looked }: Step,
 ): Promise<Stepped | Refusal | "look-again" | "not-there"> {
   return deps.store.transact(async (tx) => {
-    // Asked together: on a database it is one way there and back.
+    // Read together, in one round trip to the database.
     const [request, ofAll] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
     if (request === null) return "not-there";
     if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
@@ -114,7 +114,7 @@ async function stepStored(
   });
 }
 
-/** Writes what follows from a step, in its order: records, jobs, locks, and what people are told. */
+/** Writes the effects of a transition in their order: audit records, jobs, locks and messages. */
 export async function follow(deps: Deps, tx: Tx, request: Request, effects: readonly Effect[]): Promise<void> {
   const halted = effects.some(({ kind }) => kind === "card") ? await haltOver(tx, request.requester) : null;
   const records: AuditRecord[] = [];

@@ -1,4 +1,4 @@
-// What signing in works through, handed in by main.
+// The dependencies of the sign-in flow, supplied at start-up.
 
 import type { HandedOver } from "../../changes/grants/hand-over.ts";
 import type { IdentityConfig } from "../../core/config/config.ts";
@@ -20,9 +20,12 @@ export interface Providers {
   readonly company: IdentityProvider;
 }
 
-/** What sign-ins are made for, beyond links. It is there only once the bot takes votes: hence asked for each time. */
+/**
+ * The actions that a sign-in can end in, besides linking. They exist only once the bot takes votes, so they are fetched
+ * each time.
+ */
 export interface SignInEnds {
-  /** The vote that a fresh sign-in was made for, checked anew; it is recorded whatever comes of it. */
+  /** Casts the vote that a fresh sign-in was made for, checking it again. It is recorded whatever the outcome. */
   castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
 }
@@ -32,15 +35,15 @@ export interface LinkDeps {
   readonly clock: Clock;
   readonly random: RandomBytes;
   readonly log: Log;
-  /** With links laid over the directory. */
+  /** The directory, with account links applied. */
   readonly people: People;
   readonly book: LinkBook;
-  /** Of the policy in force. */
+  /** Returns the groups of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
   readonly channels: { readonly audit: string };
   /** The direct message channel with a person. Throws when Slack does not answer. */
   readonly directChannel: (userId: string) => Promise<string>;
-  /** A job or outbox row was written. */
+  /** Wakes the workers after a job or an outbox row was written. */
   readonly nudge: () => void;
 }
 

@@ -1,4 +1,5 @@
-// The way of a sign-in through a browser: the link, Slack, the company's provider, agreeing. Every refused step is an event.
+// The browser flow of a sign-in: open the link, sign in at Slack, then at the company's provider, and agree.
+// Every refused step is an audit event.
 import type { SlackAccount } from "../../core/person.ts";
 import type { Authentication, IdentityProvider, SignInDemands } from "../../core/ports/identity-provider.ts";
 import { type HalfSignIn, requestOfPurpose, type SignIn, type SignInPurpose } from "../../core/records/sign-in.ts";
@@ -22,7 +23,7 @@ export const signInPaths = {
 } as const;
 
 export interface SignInFlow {
-  /** The address for the person's eyes only. Recorded. */
+  /** Starts and records a sign-in. Show the returned address only to that person. */
   begin(of: {
     readonly account: SlackAccount;
     readonly name: string;
@@ -55,7 +56,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
   const refused = refusals(deps);
   const address = (path: string): string => `${config.baseUrl}${path}`;
 
-  /** The sign-in that this browser is on, if it is this leg's turn. */
+  /** Returns this browser's sign-in, if it is in the state that this leg expects. */
   async function here(cookie: string | null, leg: Leg, state: SignIn["state"]): Promise<Here | Refusal> {
     const signIn = cookie === null ? null : await store.signIns.byBrowser(hashOf(cookie));
     if (signIn === null) return refused(null, leg, otherBrowser());
@@ -67,8 +68,8 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
   }
 
   /**
-   * What the browser brought back from a provider. The secrets of its leg are used up first, durably: of two that bring back the
-   * same, to whichever replica, one goes on.
+   * Verifies a provider's callback. The leg's secrets are used up first, durably, so only one of two identical
+   * callbacks goes on, at any replica.
    */
   async function cameBack(at: Here, leg: Leg, back: Back): Promise<CameBack | Refusal> {
     const { secrets } = at.half;

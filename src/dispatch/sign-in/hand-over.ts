@@ -1,4 +1,4 @@
-// The purpose "hand-over": a token grant's kubeconfig, on one page, once, for its holder's own subject; never in Slack.
+// The sign-in that shows a token grant's kubeconfig once, on a web page, to its holder. It never goes to Slack.
 
 import { noSuchGrant, whyNoHandOver } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";

@@ -18,7 +18,7 @@ export interface IdentityOptions {
   /** null where no sign-in is configured. */
   readonly signIns: { readonly flow: SignInFlow; readonly title: string } | null;
   readonly groupMaxAgeMs: number;
-  /** The person as the directory alone knows them: their groups before links are laid over. */
+  /** Returns the person's groups from the directory alone, without those of their link. */
   readonly direct: (person: Person) => Person["groups"];
 }
 

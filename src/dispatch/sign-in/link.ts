@@ -1,4 +1,4 @@
-// The purpose "link": a Slack account and a subject of the company's provider become one person.
+// The sign-in that links a Slack account with a subject at the company's identity provider.
 
 import { newNonce } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
@@ -16,7 +16,7 @@ import type { SignInDeps } from "./deps.ts";
 import { directChannelOf, tell } from "./note.ts";
 import type { Purpose } from "./purposes.ts";
 
-/** Somebody else was first between deciding and writing; nothing of the transaction stays. */
+/** Thrown on a concurrent write between deciding and storing. It rolls the transaction back. */
 class Overtaken extends Error {}
 
 const codes = { link: "identity.linked", refresh: "identity.refreshed", relink: "identity.relinked" } as const;

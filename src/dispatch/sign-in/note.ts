@@ -1,4 +1,4 @@
-// A direct message to the person whose link changed, or was used.
+// Sends a direct message to a person whose account link changed or was used.
 import type { Message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { LinkDeps } from "./deps.ts";

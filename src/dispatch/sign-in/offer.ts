@@ -1,4 +1,4 @@
-// A vote that needs a fresh sign-in: the message, for the voter's eyes only, with the link and the code to compare.
+// Builds the private message for a vote that needs a fresh sign-in, with the link and the code to compare.
 import { newMatchCode } from "../../core/ids.ts";
 import { bold, code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";

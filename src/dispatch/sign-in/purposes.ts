@@ -1,4 +1,4 @@
-// What a sign-in can be for: what each purpose demands, asks to agree to, and does at its end.
+// Defines the purposes of a sign-in: what each demands, what the person agrees to, and what happens at the end.
 import type { Authentication, SignInDemands } from "../../core/ports/identity-provider.ts";
 import type { SignIn, SignInPurpose } from "../../core/records/sign-in.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -16,8 +16,8 @@ export interface ConsentText extends PageText {
 }
 
 /**
- * The end of the one way that all sign-ins take. By the time that `consent` is asked, the browser has proven the account that the
- * command was typed with, and then `proven` at the company's provider.
+ * The part of a sign-in that depends on its purpose. When `consent` is called, the browser has proven the Slack account
+ * that typed the command, and then `proven` at the company's provider.
  */
 export interface Purpose<P extends SignInPurpose> {
   /** The first page: what the link is for, before anybody has proven anything. Changes nothing. */
@@ -43,7 +43,7 @@ export type Purposes = {
   readonly [K in SignInPurpose["kind"]]: Purpose<Extract<SignInPurpose, { readonly kind: K }>>;
 };
 
-/** Its purpose of a sign-in with its data, chosen once, so that nobody else needs to tell them apart. */
+/** Binds a sign-in to the handlers of its purpose, so that callers need not tell purposes apart. */
 export function purposeOf(purposes: Purposes, signIn: SignIn): BoundPurpose {
   const { purpose } = signIn;
   switch (purpose.kind) {

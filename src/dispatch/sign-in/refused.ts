@@ -1,4 +1,4 @@
-// Refused steps of a sign-in: each an event, but no flood of them fills the record.
+// Records refused sign-in steps in the audit log, with a rate limit against floods.
 
 import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -8,10 +8,10 @@ import { personRate } from "../rate.ts";
 import { plainEvent } from "../record.ts";
 import type { SignInDeps } from "./deps.ts";
 
-/** Where on the way it was refused. */
+/** The step of the flow at which it was refused. */
 export type Leg = "link" | "slack" | "company" | "agree";
 
-/** Anybody on the network can ask for these pages: of one sign-in, and of none that is known, so many a minute are recorded. */
+/** Anybody on the network can request these pages. The limit holds per sign-in, and once for all unknown ones. */
 const recordedPerMinute = 60;
 
 /** Gives the refusal back once it is recorded; with `ends`, nothing more can be done with the sign-in. */

@@ -1,4 +1,4 @@
-// The secrets of a sign-in, and the hashes by which the store knows those that a browser holds.
+// Generates the secrets of a sign-in, and hashes those that a browser holds for the store.
 import { createHash } from "node:crypto";
 import type { RandomBytes } from "../../core/ids.ts";
 import type { SignInSecrets } from "../../core/ports/identity-provider.ts";

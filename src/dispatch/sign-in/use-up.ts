@@ -1,4 +1,4 @@
-// The end of a sign-in that is for one deed: used up and recorded before the deed, so that it is done once or not at all.
+// Marks a single-use sign-in as used, and records it before its action, so that the action happens at most once.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
@@ -16,7 +16,7 @@ export interface Finishing {
   readonly proven: Authentication;
 }
 
-/** Who proved it, once the sign-in's end and its record are durable. Whoever comes second is refused. */
+/** Returns the person once the sign-in's end and its audit record are durable. A second use is refused. */
 export async function useUp(deps: SignInDeps, { signIn, next, proven }: Finishing): Promise<Person | Refusal> {
   const { store, people, channels } = deps;
   const person = await people.person(signIn.account.userId);

@@ -1,4 +1,4 @@
-// The purpose "vote": one approval, by the linked subject of the voter, freshly signed in, of exactly what was shown.
+// The sign-in that casts one approval, by the voter's linked subject, for exactly the plan that was shown.
 import { shows } from "../../approvals/quorum/assured.ts";
 import { shortDigest } from "../../core/json/digest.ts";
 import { message } from "../../core/messages/message.ts";
@@ -55,7 +55,7 @@ export function votePurpose(deps: SignInDeps): Purpose<VotePurpose> {
       if (isRefusal(checked)) return checked;
       const used = await useUp(deps, { signIn, next, proven });
       if (isRefusal(used)) return used;
-      // The voter is whose sign-in it is, by whatever hand the rest came.
+      // The voter is always the owner of the sign-in, whatever the stored input says.
       const input = { ...purpose.input, origin: { ...purpose.input.origin, account: signIn.account } };
       const reply = await deps.ends().castVote(input, checked.proof);
       if (reply.kind === "refusal") return reply.refusal;
@@ -110,7 +110,7 @@ async function sameRequest({ store }: SignInDeps, purpose: VotePurpose): Promise
   );
 }
 
-/** The person hears of it where they did not ask; and is known as freshly signed in for a while. */
+/** Notifies the voter by direct message, and notes on their link that they signed in freshly. */
 async function noteStepUp(deps: SignInDeps, signIn: SignIn, { request, proof }: Checked): Promise<void> {
   const { store, book, clock, config } = deps;
   const link = book.ofAccount(signIn.account);

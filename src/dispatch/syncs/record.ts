@@ -1,4 +1,5 @@
-// Writes the audit events and messages about a sync that the bot stops. The audit log is also the job's only memory.
+// Writes the audit events and messages about an Argo CD sync that the bot stops.
+// The audit log is also the job's only memory.
 
 import { fullName } from "../../core/kube/kube.ts";
 import type { Message } from "../../core/messages/message.ts";

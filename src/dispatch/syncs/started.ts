@@ -1,4 +1,4 @@
-// Finds the Argo CD sync that a plan starts, and queues the job that stops it when its request ends without it.
+// Finds the Argo CD sync that a plan starts, and queues a job to stop it if its request ends unfinished.
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";

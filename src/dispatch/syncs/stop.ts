@@ -1,5 +1,5 @@
-// Stops the Argo CD sync of a request that has ended. Left alone, it would deploy later, when nobody expects it.
-// Like the undo of a timed change, it asks no policy, and neither a halt nor a freeze holds it back.
+// Stops the Argo CD sync of a request that has ended, so that it does not deploy later when nobody expects it.
+// Like the undo of a temporary change, it asks no policy, and neither a halt nor a freeze holds it back.
 
 import { mergePatch } from "../../changes/drafts/change.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";

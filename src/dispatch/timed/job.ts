@@ -1,4 +1,4 @@
-// The job of a timed change. It comes again until the change is undone, and finds out from the store what is left to do.
+// The job of a temporary change. It repeats until the change is undone, and reads what is left from the store.
 
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { TimedChange } from "../../core/records/timed.ts";

@@ -1,4 +1,4 @@
-// The record of a timed change. It is stored with the claim of its request, so no change is sent without an end.
+// Stores a temporary change when its request is claimed, so that none is sent without a planned undo.
 
 import type { RequestId } from "../../core/ids.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
@@ -14,7 +14,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { onTimedChange } from "../hooks.ts";
 
-/** A job that is put while it runs is lost. That delays it by one look, since it comes again until the record is gone. */
+/** A job that is put while it runs is lost. That costs one poll, since it repeats until the record is gone. */
 export const timedJob = (id: RequestId, dueAt: number): Job => ({
   id: `timed:${id}`,
   kind: "timed",
@@ -22,7 +22,9 @@ export const timedJob = (id: RequestId, dueAt: number): Job => ({
   dueAt,
 });
 
-/** A second one would take the value of the first for the one to put back. */
+/**
+ * Refuses a second temporary change on an object, which would restore the first one's value instead of the original.
+ */
 export async function whyTaken(
   timed: TimedReads,
   object: ObjectRef,

@@ -1,4 +1,4 @@
-// What becomes of an undo is stored together with its audit record and its messages.
+// Stores the intent, outcome or failure of a temporary change's undo, with its audit record and messages.
 
 import { fullName } from "../../core/kube/kube.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -99,7 +99,7 @@ function eventOf(
   return { ...plainEvent(code, { actor: null, details }), request: id };
 }
 
-/** Approvers and the requester hear of trouble, and of its end. */
+/** The approvers and the requester are notified of a failing undo, and of its end. */
 async function tell(deps: Deps, tx: Tx, timed: TimedChange, said: Message): Promise<void> {
   let isPosted = false;
   for (const feature of deps.features) isPosted ||= (await feature.timed?.notify?.(deps, tx, timed, said)) ?? false;

@@ -1,4 +1,4 @@
-// Puts the field of a timed change back. It asks no policy and no directory, and neither a halt nor a freeze stops it.
+// Restores the field of a temporary change. It asks no policy or directory, and no halt or freeze stops it.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
@@ -31,7 +31,7 @@ export const holds = (live: KubeObject, { field, canary }: TimedChange, value: J
   canonicalJson(canary === undefined ? (at(live, ...field) ?? null) : splitOf(live, canary.to)) ===
   canonicalJson(value);
 
-/** null while the change stands. */
+/** Returns null while the change is still in place. */
 export function outcomeOf(timed: TimedChange, live: KubeObject | null): TimedOutcome | null {
   if (live === null) return "gone";
   if (holds(live, timed, timed.during)) return null;

@@ -1,4 +1,4 @@
-// Replaces a file that Slack refuses: a card's diff moves into the approval form, and any other file is posted as text.
+// Replaces a file that Slack refuses: a card's diff moves into the approval form, other files are posted as text.
 
 import type { Tx } from "../../core/ports/store.ts";
 import { filesAsTextKey, type OutboxRow, postTo, type RefusedFile } from "../../core/records/outbox.ts";

@@ -14,7 +14,7 @@ import { requestOfCard } from "../request/messages.ts";
 export interface Dropped {
   readonly row: OutboxRow;
   readonly reason: string;
-  /** In whose channel it was to be posted. */
+  /** The incident in whose channel it was to be posted. */
   readonly incident: Incident | null;
 }
 
@@ -24,7 +24,7 @@ const isDirect = (channelId: string): boolean => /^[UWD]/.test(channelId);
 export async function forward(deps: Deps, tx: Tx, dropped: Dropped): Promise<void> {
   const { row, incident } = dropped;
   const { key, living, to, request, lane } = row;
-  // The audit log has the former. The latter is for that person's eyes alone.
+  // The audit log already holds an audit line, and a direct message is only for its recipient.
   if (lane === "audit" || isDirect(to.channelId)) return;
   // An incident posts these in each new channel by itself, and `incident show` has them.
   if (/^(?:summary|checklist):/.test(key)) return;

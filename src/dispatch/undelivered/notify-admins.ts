@@ -1,4 +1,4 @@
-// Tells the bot's admins that Slack refuses messages somewhere. The notice names the place and the reason, never the content.
+// Notifies the bot's admins that Slack refuses messages. The notice names channel and reason, never the content.
 import { person, type Span } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { OutboxRow } from "../../core/records/outbox.ts";
@@ -6,7 +6,7 @@ import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
-/** One notice for each place in this time. That also ends the round where every channel of the admins refuses. */
+/** One notice per channel in this time. That also ends the loop if every admin channel refuses. */
 const quietMs = 3_600_000;
 
 export async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
@@ -26,7 +26,7 @@ export async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): 
   });
 }
 
-/** The first hears of every other place. Of each of these, the next one hears. */
+/** The first channel gets the notices about all others. A notice about one of these goes to the next. */
 async function adminChannels({ config, channels, channelId }: Deps): Promise<readonly string[]> {
   const { notifyChannel } = config.operations;
   const own = notifyChannel === null ? null : await channelId(notifyChannel).catch(() => null);

@@ -1,4 +1,4 @@
-// The token in a vote's form: it proves that the server rendered this form, for this person, version, digest and choice.
+// Creates and checks the token that ties a vote form to one person, request version, digest and choice.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Request } from "../../core/records/request.ts";
 
@@ -11,7 +11,10 @@ export interface TokenSubject {
 /** A form left open longer than this must be opened again. */
 const validMs = 30 * 60_000;
 
-/** `issuedAt.mac`, under the request's own nonce, which never leaves the store. */
+/**
+ * Proves that the server rendered the form. It is `issuedAt.mac`, under the request's nonce, which never leaves the
+ * store.
+ */
 export function voteToken(subject: TokenSubject, issuedAt: number): string {
   return `${issuedAt}.${mac(subject, issuedAt)}`;
 }

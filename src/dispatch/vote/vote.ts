@@ -1,4 +1,4 @@
-// Votes: the form rendered from the record, and its submission, which is the vote.
+// Opens the vote form from the stored request, and casts or withdraws a vote.
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { examplesOf } from "../../approvals/policy/reason.ts";
@@ -40,7 +40,7 @@ export function readCardValue(value: string): { id: RequestId; version: number }
   return id === null || !Number.isSafeInteger(version) ? null : { id, version };
 }
 
-/** Only the record's own card opens a form: a look-alike posted with a stolen token collects nothing. */
+/** Only the request's own card opens a form, so a forged card posted with a stolen token collects no votes. */
 export async function isOwnCard({ store }: Deps, request: Request, card: CardOrigin): Promise<boolean> {
   if (request.card.channelId === card.channelId && request.card.ts !== null && request.card.ts === card.ts) return true;
   if (request.directTo === undefined) return false;
@@ -123,7 +123,7 @@ async function isStillPosted(
   );
 }
 
-/** It names no request of ours: recorded all the same, since somebody made it. */
+/** The value names no stored request. It is still recorded, since somebody forged it. */
 async function forgery(deps: Deps, voter: Person, value: string, channel: string): Promise<Refusal> {
   const refusal = forged(value);
   const details = { refusal: refusal.code, says: refusal.message };
@@ -140,7 +140,7 @@ function forged(value: string): Refusal {
   );
 }
 
-/** What exactly is countersigned, from the record: the risk facts first. */
+/** Shows exactly what is being approved, from the stored request, risks first. */
 function formBody(request: Request, choice: "approve" | "deny"): Message {
   const parts: Part[] = [
     { kind: "text", text: [bold(request.plan.title)] },

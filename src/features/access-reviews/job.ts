@@ -1,4 +1,4 @@
-// Moves an access review on: it collects the items, reminds reviewers and applies the deadline.
+// The job that advances an access review: it collects the items, reminds reviewers and applies the deadline.
 
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
@@ -89,7 +89,7 @@ async function gather({ deps, portsFor }: Handling, campaign: Campaign): Promise
   });
 }
 
-/** At the start, at half time and shortly before the end. Answers when to look again. */
+/** Reminds at the start, at half time and shortly before the end. Returns when to run again. */
 async function remind(deps: Deps, campaign: Campaign, now: number): Promise<number> {
   const { id, from, until, remindedAt } = campaign;
   const times = [0, 0.5, 0.9].map((part) => Math.round(from + part * (until - from)));

@@ -1,4 +1,4 @@
-// What the verbs of access reviews are handed.
+// Implements the port through which verbs list, answer and stop an access review.
 
 import { isHuman } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";

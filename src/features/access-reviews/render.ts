@@ -1,4 +1,4 @@
-// The messages of an access review. They hold counts only: who has which access is for reviewers.
+// Renders the messages of an access review. They hold only counts, because the details are for reviewers.
 
 import { notRead } from "../../changes/render/gaps.ts";
 import { type Message, message, type Part, person, time } from "../../core/messages/message.ts";

@@ -1,4 +1,5 @@
-// A revocation is the usual `revoke` or `delete` in the reviewer's name. The review adds no right of its own.
+// Revokes an item of an access review by running `revoke` or `delete` in the reviewer's name.
+// The review adds no right of its own.
 
 import type { RequestId } from "../../core/ids.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// The steps of an access review. Each is stored in one transaction with its records, jobs and messages.
+// Stores each step of an access review in one transaction with its audit records, jobs and messages.
 
 import { noRequest } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
@@ -49,7 +49,7 @@ export const withItem = (campaign: Campaign, item: CampaignItem): Campaign => ({
   items: campaign.items.map((one) => (one.id === item.id ? item : one)),
 });
 
-/** Ends it when nothing is left to wait for. */
+/** Ends the review when nothing is left to wait for. */
 export async function storeCampaign(deps: Deps, tx: Tx, campaign: Campaign): Promise<void> {
   const { state, items } = campaign;
   if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))

@@ -1,4 +1,5 @@
-// Revokes what nobody has answered by the deadline. The review's requester must be allowed to, but the bot does not act as them.
+// Revokes the items of an access review that nobody answered by the deadline.
+// The review's requester must be allowed to revoke them, but the bot does not act as that person.
 
 import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
@@ -50,7 +51,7 @@ export async function endUnanswered(
     { person, isApprover: await mayCountersign(deps, id, person) },
     deps.inForce().access,
   );
-  // Its own words name the holder, and the grant may be private.
+  // The original message names the holder, and the grant may be private.
   if (refusal !== null)
     return {
       ...refusal,

@@ -1,4 +1,4 @@
-// A grant's end: looked for when its time has come, noticed when somebody came first, brought about where nobody did.
+// Jobs that warn the holder before a grant expires, notice its early removal, and end it on time.
 
 import type { RequestId } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -15,8 +15,9 @@ import { putGrantNews } from "./tell.ts";
 type Again = undefined | { readonly againAt: number };
 
 /**
- * Job `grant-end`: at its end, and again and again until it is read back as gone. Only the grant's own job of now does anything:
- * one of before an extension is over, and what is ending is brought about by one alone, whoever asked for it.
+ * Job `grant-end`: runs when the grant ends, and repeats until the access is confirmed gone.
+ * Only the grant's current job acts; a job from before an extension does nothing. So one job alone removes a grant,
+ * whoever asked for it.
  */
 export async function endGrant(deps: Deps, job: Job): Promise<Again> {
   const grant = await deps.store.grants.get(job.request);
@@ -34,7 +35,7 @@ function later(deps: Deps, ending: Grant["ending"] = null): Again {
   return { againAt: now + againMsOf(ending, now) };
 }
 
-/** True when it was read back as gone, by this or by somebody else. */
+/** True when this job or another one has confirmed that the access is gone. */
 async function finishEnding(deps: Deps, grant: Grant): Promise<boolean> {
   const removal = await removeGrant(deps, grant);
   if (removal.kind === "not-yet") {
@@ -45,7 +46,7 @@ async function finishEnding(deps: Deps, grant: Grant): Promise<boolean> {
   return !isRefusal(ended) || ended.code === "grant-over";
 }
 
-/** An approved extension that is written and not yet read back: only such a one holds the end up, for as long as it lasts. */
+/** Only an approved extension that is written and not yet verified delays the end, and only while it runs. */
 async function isBeingExtended(deps: Deps, grant: Grant): Promise<boolean> {
   const running = await deps.store.requests.list({ states: ["executing", "verifying"], limit: 200 });
   const extends_ = ({ plan }: (typeof running)[number]) =>
@@ -62,7 +63,7 @@ async function isBeingExtended(deps: Deps, grant: Grant): Promise<boolean> {
 export async function watchGrant(deps: Deps, job: Job): Promise<Again> {
   const grant = await deps.store.grants.get(job.request);
   if (grant === null || grant.state !== "active") return undefined;
-  // Whatever is gone then ended by its time: that is the other job's to find and to tell.
+  // After the end time, missing access has expired. The `grant-end` job detects and reports that.
   if (grant.endsAt !== null && deps.clock.now() >= grant.endsAt) return undefined;
   if (await isRemoved(deps, grant)) {
     await changeGrant(deps, grant.id, { kind: "end", how: "removed", by: null, reason: null });
@@ -74,7 +75,7 @@ export async function watchGrant(deps: Deps, job: Job): Promise<Again> {
   return next === null ? undefined : { againAt: next };
 }
 
-/** Each warning once, whatever becomes of the job. */
+/** Sends each warning once, even if the job runs again. */
 async function warn(deps: Deps, grant: Grant, now: number): Promise<void> {
   const due = warningDue(grant, now);
   const endsAt = grant.endsAt ?? 0;
@@ -102,7 +103,7 @@ async function hasLeft(deps: Deps, { target, member, role }: HeldMembership): Pr
   return now !== undefined && !isRefusal(now) && !now.isMember;
 }
 
-/** At the start: every grant has its jobs, whatever happened to them; what is overdue is due at once. */
+/** At start-up, restores the jobs of every open grant. Overdue jobs run at once. */
 export async function sweepGrants(deps: Deps): Promise<void> {
   const open = await deps.store.grants.list({ states: ["active", "ending"], limit: 10_000 });
   if (open.length === 0) return;

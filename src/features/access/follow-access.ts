@@ -1,4 +1,4 @@
-// Reads back that somebody may now do what was granted: asked of the cluster's authorizer until it says yes.
+// Verifies a new grant by polling the cluster's authorizer until it allows the access.
 
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Goal } from "../../core/records/plan.ts";

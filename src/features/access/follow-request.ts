@@ -1,4 +1,4 @@
-// What a request's life means for its grant: planned when approved, active when read back, taken back when it went wrong.
+// Keeps a grant in step with its request: planned on approval, active once verified, removed on failure.
 
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
@@ -12,7 +12,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { MadeToken } from "./model/grant-life.ts";
 import { changeGrantIn } from "./store-grant.ts";
 
-/** What the cluster says of the objects of a grant that was just made. */
+/** A new grant's objects, as read back from the cluster. */
 export interface Activation {
   readonly objects: readonly ObjectRef[];
   /** creationTimestamp of the binding. */
@@ -20,11 +20,11 @@ export interface Activation {
   readonly token: MadeToken | null;
 }
 
-/** In the transaction of each step of a request; only what went right is recorded by `activate`, with what was read. */
+/** Runs in the transaction of each request transition. Success is recorded separately, by `activateGrant`. */
 export async function followRequest(deps: Deps, tx: Tx, request: Request): Promise<void> {
   const { access } = request.plan;
   if (access === undefined) return;
-  // Of what was not read back, nobody is ever given the token.
+  // The token of an unverified grant is never given out.
   if (access.credential === "token" && isOver(request) && request.state !== "done")
     await tx.grantTokens.erase(request.id);
   if (access.kind !== "grant") return;
@@ -42,7 +42,7 @@ export async function followRequest(deps: Deps, tx: Tx, request: Request): Promi
   );
 }
 
-/** From its approval on there is a row, so that whatever is written is known to be ended one day. */
+/** The row exists from the approval on, so that everything written for the grant is removed later. */
 async function plan(tx: Tx, request: Request, known: Grant | null): Promise<void> {
   const planned = plannedGrant(request, known?.revision ?? 0);
   if (known === null) await tx.grants.insert(planned);
@@ -85,7 +85,7 @@ function membershipOf(changes: Request["plan"]["changes"]): Pick<Grant, "members
     : { membership: { target: change.target, role: change.role, member: change.member } };
 }
 
-/** Read before the request is called done; refused when it can't be read or is not what was approved. */
+/** Reads the grant back before its request is done. Refuses if it can't be read or is not what was approved. */
 export async function lookAtGrant(deps: Deps, request: Request): Promise<Activation | null | Refusal> {
   const { access, changes } = request.plan;
   if (access === undefined) return null;
@@ -94,7 +94,7 @@ export async function lookAtGrant(deps: Deps, request: Request): Promise<Activat
   const token = access.credential === "token" ? await madeToken(deps, request) : null;
   if (isRefusal(token)) return token;
   const objects: ObjectRef[] = [];
-  // Another system does not say since when: its time runs from when it was read back.
+  // An outside system gives no start time, so the grant's time runs from this read.
   let activeAt = deps.clock.now();
   for (const change of objectChanges(changes)) {
     const live = (await deps.clusters.get(change.object.cluster)?.read(change.object)) ?? null;
@@ -108,7 +108,7 @@ export async function lookAtGrant(deps: Deps, request: Request): Promise<Activat
   return { objects, activeAt, token };
 }
 
-/** Somebody ended it while it was read back, or before it could last longer. */
+/** Refuses if somebody ended the grant during verification, or before the extension took effect. */
 async function whyOver(deps: Deps, { kind, grant: id }: PlannedAccess): Promise<Refusal | null> {
   const grant = await deps.store.grants.get(id);
   if (grant?.state === (kind === "grant" ? "planned" : "active")) return null;
@@ -124,7 +124,7 @@ async function madeToken(deps: Deps, { id }: Request): Promise<MadeToken | Refus
 
 const newGrant = "Request the access again. How: `/ops help grant`";
 
-/** In the same transaction as "done": a grant is never active without its request being done, nor the other way round. */
+/** Runs in the transaction that marks the request done, so the grant is active exactly if its request is done. */
 export async function activate(deps: Deps, tx: Tx, request: Request, activation: Activation): Promise<Refusal | null> {
   const { access } = request.plan;
   if (access === undefined) return null;

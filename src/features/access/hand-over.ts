@@ -1,4 +1,4 @@
-// A token grant's kubeconfig, handed over once: its token is taken out of the store, where it was sealed, and is then nowhere else.
+// Gives the holder of a token grant its kubeconfig, once, and erases the encrypted token from the store.
 
 import { type HandedOver, noSuchGrant, whyNoHandOver } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -12,7 +12,10 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { kubeconfigText } from "./model/kubeconfig.ts";
 import { changeGrantIn, grantEvent } from "./store-grant.ts";
 
-/** Only to the holder. Recorded and erased in one durable transaction before it is shown: twice at once gives one. */
+/**
+ * Only the holder gets it. The hand-over is recorded and the token erased in one durable transaction before it is
+ * shown, so only one of two concurrent calls succeeds.
+ */
 export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person): Promise<HandedOver | Refusal> {
   const sealed = deps.sealedBecause();
   if (sealed !== null) return sealed;
@@ -45,7 +48,7 @@ async function take(
   return { grant: marked, issued };
 }
 
-/** It should have been there: whoever reads the record must see that it was asked for and was not. */
+/** The token should have been stored. The audit log must show that it was requested and was missing. */
 async function recordLost(
   deps: Deps,
   id: RequestId,
@@ -76,7 +79,7 @@ function noToken({ id }: Grant): Refusal {
   );
 }
 
-/** The namespace that the grant is of, which is its binding's; the first object is the service account. */
+/** The grant's namespace is that of its binding. The first object is the service account. */
 function placeOf(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
   const binding = grant.objects.at(-1);
   return { cluster: binding?.cluster ?? "", namespace: binding?.namespace ?? null };

@@ -1,4 +1,5 @@
-// The token of a grant: made right before its binding, for exactly its time, and sealed until its holder fetches it, once.
+// Creates a grant's token right before its binding, and stores it encrypted until the holder fetches it.
+// The token lasts exactly as long as the grant, and can be fetched once.
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -20,12 +21,12 @@ import { objectOf } from "../../dispatch/plan/token-right.ts";
 import { requestEvent } from "../../dispatch/record.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
-/** A token that waits is not made anew when its end is as near to what is wanted as this: an interruption of a moment. */
+/** A stored token is reused if its expiry is this close to the wanted one, as after a short interruption. */
 const nearMs = 5_000;
 
 /**
- * Before the last change of a plan that gives a token, which is the binding: until that stands the token opens nothing, and so it
- * never outlives the time that runs from there. What is lost by a crash in the middle was in nobody's hands, and another is made.
+ * Runs before the last change of a token plan, which is the binding. The token opens nothing until the binding exists,
+ * and never outlives the time that starts then. Nobody has seen a token that a crash loses, so another is made.
  */
 export async function makeTokenFirst(
   acting: Acting,
@@ -59,7 +60,7 @@ export async function makeTokenFirst(
   return keep(deps, request, { holder, wanted, issued });
 }
 
-/** Of a grant its whole time, since that begins with the binding; of an extension what is left of the whole. */
+/** For a grant, its whole duration, which starts with the binding. For an extension, the time that is left. */
 function lengthOf({ access }: Plan, grant: Grant, now: number): number {
   const lengthMs = access?.lengthMs ?? 0;
   return access?.kind === "extension" ? (grant.activeAt ?? now) + lengthMs - now : lengthMs;
@@ -87,7 +88,7 @@ async function wantedFor({ clusters }: Acting, { changes }: Plan, lastsMs: numbe
   return { cluster, account, token: { ...token, secret: { name: secret.name, uid } } };
 }
 
-/** Only while the request is still carried out by this runner: nobody would ever take it from one that is over. */
+/** Stores the token only while this runner still holds the request: nobody would take it from an ended request. */
 async function keep(
   deps: Deps,
   request: Request,
@@ -115,7 +116,7 @@ async function note(deps: Deps, request: Request, making: Wanted, what: Noted): 
   await deps.store.transact((tx) => append(tx, noted(request, making, what), deps.channels.audit));
 }
 
-/** One call more than the plan has changes: the token's, before the last of them. */
+/** The token's call is one more than the plan has changes. It is sent before the last change. */
 function noted(request: Request, { account }: Wanted, { code, says }: Noted): AuditEvent {
   const call = code === "write.intended" ? { method: "POST", path: `${pathOf(account)}/token` } : {};
   return requestEvent(code, request, {

@@ -1,4 +1,4 @@
-// A membership in another system as an effect there: whether it is so may be another grant's doing, and its to end.
+// Adds or removes a membership in an outside system, allowing for other grants of the same membership.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
@@ -9,7 +9,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { othersOf } from "./overlap.ts";
 
-/** Adding a member or taking one away means the same twice: after looking, what is surely not done may be sent again. */
+/** Adding and removing a member are idempotent, so a call that surely had no effect may be sent again. */
 export function membershipEffect(
   deps: Pick<Deps, "store">,
   target: AccessTarget,

@@ -1,4 +1,4 @@
-// Several grants that give somebody the same: it stays as long as one of them lasts.
+// Finds other grants that give a person the same access, which stays as long as one of them lasts.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { Grant, HeldMembership } from "../../core/records/access.ts";
@@ -30,7 +30,10 @@ export async function othersOf(
   return others;
 }
 
-/** The same role at the same place, by the holder's own credentials, for longer: its holder will notice no end of this one. */
+/**
+ * True if the holder has a longer grant of the same role and scope, by their own credentials. They will not notice this
+ * one end.
+ */
 export async function isOutlived({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
   const { role, where, credential, beneficiary } = grant;
   if (credential === "token") return false;

@@ -1,4 +1,4 @@
-// What verbs may ask about access for a time, made of dispatch's own parts.
+// Implements the `Grants` port, through which verbs list, end and shorten temporary access.
 
 import { canFill } from "../../approvals/quorum/quorum.ts";
 import { isVetoer } from "../../approvals/quorum/who-counts.ts";
@@ -15,7 +15,7 @@ import type { EndSaid, Grants } from "./model/port.ts";
 import { shortenGrant } from "./shorten.ts";
 import { changeGrant } from "./store-grant.ts";
 
-/** How long somebody who ends a grant is kept waiting for the reading back; after that it goes on by itself. */
+/** How long a person who ends a grant waits for confirmation. After that, the removal goes on in the background. */
 const waitMs = 6_000;
 const againMs = 50;
 
@@ -53,7 +53,7 @@ async function endNow(deps: Deps, id: RequestId, by: Person, { how, reason }: En
   return untilGone(deps, ending);
 }
 
-/** All of it stands and is being read back: nothing of it can be written any more, so it can be taken away for good. */
+/** All changes are written and being verified. Nothing more can be written, so removal is final. */
 async function isWritten(deps: Deps, id: RequestId): Promise<boolean> {
   return (await deps.store.requests.get(id))?.state === "verifying";
 }
@@ -64,7 +64,7 @@ export async function mayCountersign(deps: Deps, id: RequestId, person: Person):
   return canFill(requirement.need, person.groups) || isVetoer(requirement, person.groups);
 }
 
-/** Its job brings it about; here it is only waited for. */
+/** Only waits: the `grant-end` job does the removal. */
 async function untilGone(deps: Deps, ending: Grant): Promise<Grant> {
   const until = deps.clock.now() + waitMs;
   let grant = ending;
@@ -77,7 +77,7 @@ async function untilGone(deps: Deps, ending: Grant): Promise<Grant> {
 
 const most = 200;
 
-/** Grants and planned starts, and what other parts of the bot have that ends by itself; the soonest end first. */
+/** Lists grants, planned starts and everything else that ends by itself, soonest end first. */
 async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
   const grants = await deps.store.grants.list({ states: ["planned", "active", "ending"], limit: most });
   const starts = await deps.store.requests.list({ states: ["approved"], limit: most });

@@ -1,4 +1,4 @@
-// Takes a grant's objects away and reads back that they are gone: safe to run again, and by several at once.
+// Removes a grant's objects or membership and verifies that they are gone. Safe to repeat or run concurrently.
 
 import { textAt } from "../../core/json/json.ts";
 import { type Call, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
@@ -14,7 +14,7 @@ import { othersOf } from "./overlap.ts";
 import { grantEvent } from "./store-grant.ts";
 
 export type Removal =
-  /** Nothing of it is left, and of its probe the cluster says no, or yes by something else than this grant. */
+  /** Nothing is left, and the cluster denies the probe, or allows it for another reason than this grant. */
   { readonly kind: "gone"; readonly says: string } | { readonly kind: "not-yet"; readonly says: string };
 
 /** The binding first: the right ends with it, whatever becomes of the rest. */
@@ -28,7 +28,7 @@ export async function removeGrant(deps: Deps, grant: Grant): Promise<Removal> {
   return grant.membership === undefined ? probeSaysNo(deps, grant) : leave(deps, grant, grant.membership);
 }
 
-/** Out of the other system: looked at, taken out under a record, and read back. */
+/** Removes the membership from the outside system: reads it, records and sends the removal, then verifies. */
 async function leave(deps: Deps, grant: Grant, { target: name, role, member }: HeldMembership): Promise<Removal> {
   const target = deps.accessTargets.get(name);
   if (target === null) return { kind: "not-yet", says: noSuchSystem(name).message };
@@ -58,7 +58,7 @@ async function leave(deps: Deps, grant: Grant, { target: name, role, member }: H
   const after = await target.observe(member, role);
   if (isRefusal(after)) return { kind: "not-yet", says: after.message };
   if (!after.isMember) return { kind: "gone", says: `Read back: no member of ${role} on ${name}.` };
-  // By another way too: that is not this grant's to end.
+  // This grant does not end a membership that has another source.
   if (done && after.otherwise !== "")
     return { kind: "gone", says: `Removed. ${member.name} is still a member of ${role}: ${after.otherwise}` };
   return { kind: "not-yet", says };
@@ -94,7 +94,7 @@ async function removeOne(
   return done ? `${fullName(object)} is still there` : says;
 }
 
-/** An object of that name that is another one by its uid, and does not carry the grant's label, is somebody else's: left alone. */
+/** An object with the same name, another uid and no label of this grant belongs to somebody else and is left alone. */
 async function ownObject(cluster: Cluster, grant: Grant, object: ObjectRef): Promise<KubeObject | null | string> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live.message;
@@ -133,7 +133,7 @@ async function recordWrite(
   deps.nudge();
 }
 
-/** A right that somebody also has by another way is not this grant's to end, and is told. */
+/** Access that the person also has in another way is reported, not removed. */
 async function probeSaysNo(deps: Deps, grant: Grant): Promise<Removal> {
   const { probe } = grant;
   const cluster = probe === null ? null : deps.clusters.get(probe.cluster);

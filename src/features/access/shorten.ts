@@ -1,4 +1,4 @@
-// An approver lets a grant be shorter: the request is planned anew for less, and everybody votes on that.
+// Lets an approver shorten a requested grant. The request is replanned, and everybody votes on the new plan.
 
 import { standingOf } from "../../approvals/lifecycle/events.ts";
 import { againWords, detailsOf, endWords } from "../../approvals/lifecycle/words.ts";
@@ -67,7 +67,7 @@ export async function shortenGrant(executing: Executing, shorter: Shorter): Prom
   });
 }
 
-/** Whoever may countersign it may let it be less; nobody may make it more. */
+/** Anybody who may approve the grant may shorten it. Nobody may lengthen it. */
 function mayNot(request: Request, { by, lengthMs }: Shorter, now: number): Refusal | null {
   const { access } = request.plan;
   if (access === undefined || access.kind !== "grant")

@@ -1,4 +1,4 @@
-// One step in a grant's life, stored with its record, its jobs and its messages in one durable transaction.
+// Stores a grant's state change with its audit records, jobs and messages in one durable transaction.
 
 import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -52,7 +52,7 @@ async function follow(deps: Deps, tx: Tx, grant: Grant, effect: GrantEffect): Pr
   }
 }
 
-/** A grant's id is its request's: its records stand with the request's. */
+/** A grant has the id of its request, so their audit records are listed together. */
 export function grantEvent(
   grant: Grant,
   { code, by, outcome, details }: Omit<Extract<GrantEffect, { kind: "audit" }>, "kind">,

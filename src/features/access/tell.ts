@@ -1,4 +1,4 @@
-// News of a grant on their way: to its holder directly, and its end into the story of its request.
+// Notifies the holder of a grant by direct message, and posts its end in the thread of its request.
 
 import { message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";

@@ -1,4 +1,4 @@
-// Whose agent calls, and whether it may call now.
+// Identifies the person behind an agent's call, and checks the token's scope and the rate limits.
 
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";
@@ -9,7 +9,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { type PersonRate, personRate } from "../../dispatch/rate.ts";
 
-/** The person with their agent, where the token has one of these scopes. Each call counts. */
+/** Returns the person with their agent if the token has one of these scopes. Each call counts against the limits. */
 export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;
 
 export function admitting(deps: Deps, accountOf: AccountOf): Admit {

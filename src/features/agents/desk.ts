@@ -1,4 +1,4 @@
-// The door of agents: they read as their person and propose. Nothing here votes or executes.
+// The service that agents call to read as their person and to propose changes. It never votes or executes.
 
 import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import type { Person } from "../../core/person.ts";

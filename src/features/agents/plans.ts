@@ -1,4 +1,4 @@
-// What an agent can do with its own plans: look at them, wait for their end, and withdraw them.
+// Lets an agent read its own plans, wait for them to end, and withdraw them.
 
 import { checkReason } from "../../approvals/policy/reason.ts";
 import { diffAttachment, plannedStartText, stateOf } from "../../changes/render/request.ts";

@@ -1,4 +1,4 @@
-// An agent proposes a change. It becomes the request of the agent's person, and waits for other people's votes.
+// Turns an agent's proposed change into a request of its person, which waits for other people's votes.
 import { checkReason } from "../../approvals/policy/reason.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";

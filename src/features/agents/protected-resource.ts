@@ -1,4 +1,4 @@
-// `/mcp` as an OAuth 2.1 protected resource: its metadata (RFC 9728), and the answers to whom it does not let in (RFC 6750).
+// Protects `/mcp` by OAuth 2.1: serves its metadata (RFC 9728), and checks bearer tokens (RFC 6750).
 
 import {
   type AgentScope,

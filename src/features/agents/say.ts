@@ -1,4 +1,4 @@
-// An agent's command takes the way of a typed one, in the approvals channel but without its defaults.
+// Runs an agent's command like a typed one, in the approvals channel but without that channel's defaults.
 
 import type { Person } from "../../core/person.ts";
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
@@ -18,7 +18,7 @@ export interface Said extends Pick<CommandInput, "proposal"> {
   readonly command: string;
   readonly manifest: string | null;
   readonly reason?: string;
-  /** The command as this tool runs it, or why it does not. */
+  /** Returns the command as this tool runs it, or a refusal. */
   readonly taken: (parsed: Parsed) => Parsed | Refusal;
 }
 

@@ -1,4 +1,5 @@
-// Sends a statement to its caller, until it is taken or has expired. It may arrive twice, with the same bytes.
+// Sends a signed statement to its caller's callback until it is accepted or expires.
+// It may arrive twice, with the same bytes.
 import type { Job } from "../../core/ports/store.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 

@@ -10,7 +10,7 @@ import type { KnownCaller } from "./http/callers.ts";
 
 const shortestToken = 16;
 
-/** None where the service is off. Throws where a caller could not work, or could pass for another. */
+/** Empty if the service is off. Throws if a caller is misconfigured, or could pass for another. */
 export function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
   const why = callers.map((caller) => whyUnfit(caller, callers, config)).find((one) => one !== null);
@@ -18,7 +18,7 @@ export function callersOf(config: Config, secrets: ServeContext["secrets"]): rea
   return callers;
 }
 
-/** A replica may lack the token of a caller that was accepted at another one. It still serves the other callers. */
+/** Skips misconfigured callers: a replica may lack the token of a caller that was accepted at another replica. */
 export function fitCallersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
   return callers.filter((caller) => whyUnfit(caller, callers, config) === null);
@@ -39,7 +39,7 @@ function whyUnfit(caller: KnownCaller, all: readonly KnownCaller[], { clusters }
   return lost === undefined ? null : `The caller ${name} is about the cluster “${lost}”, which is not configured`;
 }
 
-/** The same, and their certificates can be read. */
+/** Like `callersOf`, and also checks that their CA files can be read. */
 export function checkedCallers(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = callersOf(config, secrets);
   for (const caller of callers) trustOf(caller);

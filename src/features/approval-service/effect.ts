@@ -1,4 +1,4 @@
-// What an approved request of a caller does: the statement is signed, after the same last checks as any other change.
+// Signs the statement of an approved approval-service request, after the same last checks as any other change.
 import { haltedNow } from "../../approvals/lifecycle/words.ts";
 import { countingVotes, quorumOf } from "../../approvals/quorum/who-counts.ts";
 import { parseRequestId } from "../../core/ids.ts";

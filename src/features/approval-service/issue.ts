@@ -1,4 +1,4 @@
-// A statement is stored once, in one transaction with its audit event and its callback.
+// Signs and stores an approval statement once, in one transaction with its audit event and its callback job.
 import { digestOfText } from "../../core/json/digest.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { EffectChange } from "../../core/records/plan.ts";

@@ -1,4 +1,4 @@
-// What a caller asks for becomes an ordinary request of the person whom it names.
+// Turns a call to the approval service into an ordinary request of the person whom it names.
 import { recordedQuestion } from "../../approvals/simulate/recorded-question.ts";
 import { newRequestId } from "../../core/ids.ts";
 import { canonicalJson, digestOf } from "../../core/json/digest.ts";
@@ -59,7 +59,7 @@ export async function propose(
   if (decision.kind === "deny") return { refusal: deniedTo(call, decision), person, question };
   const made = await ask(deps, {
     ...{ invoked, plan, question, decision, asking, reason, authors, digestKey, admits },
-    // `admits` tells a repetition: a mark of the delivery would stay when it refuses.
+    // `admits` detects a repetition. A delivery mark would stay even when it refuses.
     ...{ askedIn: { channelId, ts: null }, deliveryKey: `${statementVerb}:${requestId}` },
   });
   if (!("kind" in made)) return made;
@@ -74,7 +74,7 @@ function argsOf({ caller, asked, key }: Call): Readonly<Record<string, string>> 
   };
 }
 
-/** Whoever is not known could not be kept from approving. */
+/** Refuses an unknown author, who could not be kept from approving. */
 async function authorsNamed(
   { people }: Deps,
   statements: Statements,

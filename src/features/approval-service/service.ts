@@ -1,4 +1,4 @@
-// All that a caller can do: ask, look at its own requests, wait for them, and withdraw them.
+// The approval service: lets a caller create, read, wait for and withdraw its own requests.
 import { parseRequestId } from "../../core/ids.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -18,7 +18,7 @@ export interface Waiting {
 /** Each throws the store's faults. */
 export interface ApprovalService {
   take(sent: Sent): Promise<Taken | Refusal>;
-  /** As soon as it has its statement, or else when the time is over. */
+  /** Resolves as soon as the request has its statement, or when the wait is over. */
   get(caller: Caller, id: string, waiting: Waiting): Promise<Request | Refusal>;
   /** Doing it twice gives the same answer. */
   withdraw(caller: Caller, id: string): Promise<Request | Refusal>;

@@ -1,4 +1,4 @@
-// `POST /approvals` from its text on: one request for each idempotency key, within the caller's limits.
+// Handles the body of `POST /approvals`: one request per idempotency key, within the caller's limits.
 import { parameterLines } from "../../changes/statement.ts";
 import { newNonce } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";

@@ -1,4 +1,4 @@
-// The person whom a caller names.
+// Resolves the person whom an approval-service caller names by Slack id, sign-in or GitHub login.
 import type { Person } from "../../core/person.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { Statements } from "../../core/ports/statements.ts";

@@ -1,4 +1,4 @@
-// One look at a running canary. It only moves forward: the way back is the undo of its timed change.
+// Checks a running canary and moves it to its next step. Rolling back is the undo of its temporary change.
 
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
@@ -21,7 +21,7 @@ import { verdictOf } from "./verdict.ts";
 
 type Running = TimedChange & { readonly canary: PlannedCanary; readonly course: CanaryCourse };
 
-/** These may pass, so the step waits as it does for missing data. */
+/** These refusals may be transient, so the step waits as it does for missing data. */
 const passing = ["identity-unknown", "freezes-unknown"];
 
 export async function steerCanary(deps: Deps, timed: TimedChange): Promise<void> {

@@ -1,4 +1,4 @@
-// A canary's request ends as the canary does. The timed record stays until then.
+// Waits for a canary's outcome, which ends its request. The temporary change stays stored until then.
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { TimedChange } from "../../core/records/timed.ts";

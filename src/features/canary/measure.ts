@@ -1,4 +1,4 @@
-// What a canary reads before it moves on: whether it is still allowed, and how its new version does.
+// Checks before each canary step that the canary is still allowed, and measures its new version.
 import { isEnough } from "../../approvals/policy/steps.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
@@ -36,7 +36,7 @@ interface Measuring {
   readonly untilMs: number;
 }
 
-/** A sentence says why nothing is known yet. `broken` needs no waiting. */
+/** Returns a string that says why nothing is known yet, or `broken` if waiting would not help. */
 export async function measure(
   deps: Deps,
   { workload: { name, uid, ...workload }, server: key }: PlannedCanary,

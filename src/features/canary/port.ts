@@ -1,4 +1,4 @@
-// What the verbs about canaries are handed.
+// Implements the port through which verbs choose a canary's Prometheus server and stop a canary.
 import { checkOneCluster, viewOf } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";

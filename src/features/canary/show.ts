@@ -1,4 +1,4 @@
-// The living message of a canary, and the plot at its end.
+// Posts and updates a canary's status message, and posts its error plot at the end.
 
 import { listAt, mapAt, numberAt } from "../../core/json/json.ts";
 import {
@@ -16,7 +16,7 @@ import type { TimedChange } from "../../core/records/timed.ts";
 import { stopButton } from "../../dispatch/render/canary-button.ts";
 import { percentText } from "./verdict.ts";
 
-/** Does nothing for other timed changes. */
+/** Does nothing for other temporary changes. */
 export async function showCanary(tx: Tx, timed: TimedChange): Promise<void> {
   const { id, canary, channelId, course, outcome } = timed;
   if (canary === undefined || timed.write === "none") return;

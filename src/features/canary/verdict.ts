@@ -1,4 +1,4 @@
-// Whether a canary's step has passed. What can't be known never passes.
+// Decides whether a canary step has passed. A step without enough data never passes.
 
 import type { Served } from "../../core/ports/gauge.ts";
 import { type CanaryCourse, type PlannedCanary, patienceMs } from "../../core/records/canary.ts";
@@ -10,7 +10,7 @@ export interface Verdict {
 
 export const percentText = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
 
-/** `served` is a sentence where the requests are not known. */
+/** `served` is a string with the reason if no request data is available. */
 export function verdictOf(
   { workload, everyMs, maxErrorPercent, minRequests }: PlannedCanary,
   { writtenAt, countsFrom, now }: Pick<CanaryCourse, "writtenAt" | "countsFrom"> & { readonly now: number },

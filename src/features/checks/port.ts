@@ -1,4 +1,4 @@
-// The port of routine checks: the policy's word on the verbs behind them, risk facts, and what was reported before.
+// Implements the port of routine checks: policy decisions on their verbs, risk facts and earlier findings.
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { podRisks } from "../../approvals/risks/pods.ts";
 import { rbacRisks } from "../../approvals/risks/rbac.ts";

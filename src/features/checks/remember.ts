@@ -1,4 +1,4 @@
-// Findings become known when their digest is sent, and not when they are found.
+// Marks the findings of routine checks as known when their digest is sent, not when they are found.
 import type { Message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Deps } from "../../dispatch/deps.ts";

@@ -1,4 +1,5 @@
-// `POST /github`. A delivery only names a run: the bot reads the rest from GitHub, and never calls an address from the body.
+// Serves `POST /github`, the webhook for GitHub's deployment protection rules.
+// A delivery only names a run: the bot reads the rest from GitHub, and never calls a URL from the body.
 
 import { plain, type Route } from "../../core/http/route.ts";
 import { digestOfText } from "../../core/json/digest.ts";

@@ -1,4 +1,4 @@
-// Compares the deployments that wait in GitHub with the stored requests. A webhook only makes that happen sooner.
+// Polls GitHub for waiting deployments and compares them with the stored requests. A webhook only speeds that up.
 import { noRequest } from "../../core/ids.ts";
 import type { NamedGate, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { Job } from "../../core/ports/store.ts";
@@ -16,7 +16,7 @@ export interface Delivery {
   readonly instance: string;
   readonly repository: string;
   readonly run: number;
-  /** Of the body. GitHub's delivery id is not signed. */
+  /** The digest of the body. GitHub's delivery id is not signed. */
   readonly digest: string;
 }
 

@@ -1,4 +1,4 @@
-// A waiting deployment becomes the request of whoever triggered it. Otherwise it is offered for a person to adopt.
+// Creates a request for a waiting deployment in the name of whoever triggered it, or offers it for adoption.
 
 import { bold, code, type Message, message } from "../../core/messages/message.ts";
 import { deploymentName, type NamedGate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
@@ -12,7 +12,7 @@ import { parse } from "../../dispatch/parse/parse.ts";
 
 export const offerKey = ({ key }: WaitingDeployment): string => `adopt:${key}`;
 
-/** Nothing is to be offered after these: the next poll looks again. */
+/** After these refusals nothing is offered: the next poll tries again. */
 const passing: ReadonlySet<Refusal["code"]> = new Set([
   "target-unreachable",
   "identity-unknown",

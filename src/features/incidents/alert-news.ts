@@ -1,4 +1,4 @@
-// Works out what a delivery of the webhook changes about the stored alerts.
+// Works out which stored alerts an Alertmanager webhook delivery starts, ends or updates.
 
 import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
 import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";

@@ -1,4 +1,5 @@
-// `POST /alertmanager`. Alertmanager repeats a delivery after a 5xx, and gives it up after a 4xx.
+// Serves `POST /alertmanager`, the webhook that receives alerts.
+// Alertmanager retries a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
 import { mapInSlices } from "../../core/async/turns.ts";

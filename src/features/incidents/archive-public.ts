@@ -1,10 +1,10 @@
-// The channel that an incident left when it was made private is archived with the private one.
+// Archives the public channel that an incident left when it became private, along with the private one.
 
 import { isFirst } from "../../dispatch/once.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-/** Not at the move: the bot has messages to reduce there, and Slack lets nobody edit in an archived channel. */
+/** Not done at the move: the bot must redact messages there, and Slack allows no edits in an archived channel. */
 export const archivePublicRoom: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {
   if (endedAt === null) return undefined;
   const due = endedAt + deps.inForce().incidents.archiveAfterMs;

@@ -1,4 +1,4 @@
-// Compares the alerts of open incidents with Alertmanager's own list. The webhook says nothing while an alert is silenced.
+// Compares the alerts of open incidents with Alertmanager's list, since silenced alerts trigger no webhook.
 
 import type { IncidentReads } from "../../core/ports/incidents.ts";
 import { fingerprintOf, startOf } from "../../core/records/alert.ts";

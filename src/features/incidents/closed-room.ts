@@ -1,4 +1,5 @@
-// Moves an incident out of a channel that a person archived or deleted. Slack sends the app no event for that, so the bot asks.
+// Moves an incident out of a channel that a person archived or deleted.
+// Slack sends the app no event for that, so the bot asks.
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// A person declares an incident. It is stored before anything is asked of Slack, and jobs do the rest.
+// Declares an incident for a person. It is stored first, and jobs then create its channel and do the rest.
 
 import type { Person } from "../../core/person.ts";
 import { refOf } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// Ends a grant or a silence of a resolved incident: record, effect, read back, tell the channel. It is retried until it is gone.
+// Ends a grant or silence of a resolved incident, verifies that, and notifies the channel. Retries until it is gone.
 
 import { parseRequestId } from "../../core/ids.ts";
 import { notice } from "../../core/messages/notice.ts";

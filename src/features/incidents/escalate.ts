@@ -1,4 +1,4 @@
-// Calls the on-call schedules one after the other while nobody leads. It does not wait for the channel.
+// Calls the on-call schedules in turn while an incident has no lead. It does not wait for the channel.
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

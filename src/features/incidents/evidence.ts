@@ -1,4 +1,4 @@
-// The first answers in an incident's channel: the diagnosis, and the alert with its plot and links.
+// Posts the first evidence in an incident's channel: the diagnosis, and the alert with its plot and links.
 
 import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
 import { code, type Message } from "../../core/messages/message.ts";

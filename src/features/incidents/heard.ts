@@ -1,4 +1,4 @@
-// What people do in an incident's channel without a command: they come, go, and mark messages.
+// Handles Slack events in an incident's channel: people join, leave, and mark, edit or delete messages.
 
 import type { Person } from "../../core/person.ts";
 import type { ChatEvent } from "../../core/ports/rooms.ts";
@@ -18,7 +18,7 @@ import { incidentIn } from "./record/find.ts";
 import { changeIncident } from "./record/store-step.ts";
 import { inSameRoom } from "./room.ts";
 
-/** Who comes sooner has missed nothing. */
+/** A person who joins sooner than this has missed nothing and gets no summary. */
 const lateMs = 60_000;
 
 export async function hear(handling: Handling, event: ChatEvent): Promise<void> {

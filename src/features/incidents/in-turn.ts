@@ -1,4 +1,5 @@
-// Clusters and outside systems may hang. Tasks that read them leave one worker free for channels and escalation.
+// Limits how many incident tasks read clusters and outside systems at once.
+// Those may hang, so one worker stays free for channels and escalation.
 
 import type { Deps } from "../../dispatch/deps.ts";
 import type { TaskHandler } from "./task-handler.ts";

@@ -1,4 +1,4 @@
-// An open incident becomes private. It is hidden at once, and its work moves when Slack has created the new channel.
+// Makes an open incident private. It is hidden at once, and its requests move once the new channel exists.
 
 import { digestJob } from "../../approvals/lifecycle/jobs.ts";
 import { nextStageJob } from "../../approvals/lifecycle/rings.ts";
@@ -63,7 +63,7 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
   });
 }
 
-/** In the transaction that gives a private incident its channel. Votes stand. Answers what the channel is told. */
+/** Runs in the transaction that gives a private incident its channel. Votes stay. Returns messages for the channel. */
 export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<readonly Message[]> {
   if (!incident.isPrivate) return [];
   // The guard of the outbox reads from the store where the incident is.

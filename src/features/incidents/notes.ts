@@ -1,4 +1,4 @@
-// People's own words in the timeline: notes and marked messages, which follow their edits and deletions.
+// Adds notes and marked messages to an incident's timeline, and tracks their edits and deletions.
 
 import { notice } from "../../core/messages/notice.ts";
 import { refOf } from "../../core/person.ts";
@@ -17,7 +17,7 @@ import { changeIncident, recordHappening } from "./record/store-step.ts";
 
 const keyOf = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
 
-/** Of `!note the cache is cold`, and of a mention, the words after the verb. */
+/** Returns the text after the verb, from `!note the cache is cold` or from a mention. */
 const wordsIn = (text: string): string => oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), noteMost);
 
 export async function addNote(

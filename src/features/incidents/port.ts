@@ -1,4 +1,4 @@
-// What the verbs about incidents are handed.
+// Implements the port through which verbs find, declare, change and merge incidents.
 
 import { TryLater } from "../../core/ports/rooms.ts";
 import type { Incident } from "../../core/records/incident.ts";

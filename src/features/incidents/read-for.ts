@@ -1,4 +1,4 @@
-// Reads that the bot types for an incident: with the rights of whoever named its service, never with its own.
+// Runs read commands for an incident with the rights of whoever named its service, never with the bot's own.
 
 import { accountPerson, accountPrefix } from "../../core/account.ts";
 import type { Message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// Incidents as a person may read them: without what the bot read in a place where a rule denies them that.
+// Wraps the incident ports to hide what the bot read in a scope where a rule denies the person such reads.
 
 import type { Person } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";

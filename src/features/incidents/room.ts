@@ -1,4 +1,4 @@
-// An incident's channel: created, given a topic and a pinned summary, filled with people, and archived.
+// Creates an incident's channel, sets its topic, pins the summary, invites people and archives it.
 
 import { person } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
@@ -66,7 +66,7 @@ export function inSameRoom(
   return changeIncident(deps, { id, actor: null }, (now, tx) => (now.room.name === room.name ? decide(now, tx) : null));
 }
 
-/** The channel is told once a day what the bot can't do there. */
+/** Reports in the channel, at most once a day, what the bot can't do there. */
 export async function tellLack(
   deps: Deps,
   incident: Incident,

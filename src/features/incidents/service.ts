@@ -1,4 +1,4 @@
-// Which service an incident is about. The cluster is asked with the person's rights, but may be what is down.
+// Finds the service that an incident is about, with the person's rights and a timeout, as the cluster may be down.
 
 import type { Service } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";

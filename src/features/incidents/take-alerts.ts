@@ -1,4 +1,4 @@
-// Alerts from the webhook open incidents, join them, and end in them. One delivery is one transaction.
+// Opens and updates incidents from Alertmanager's webhook. Each delivery is one transaction.
 
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
@@ -28,7 +28,7 @@ import { storeStep } from "./record/store-step.ts";
 /** Incidents that alerts open on one cluster within this time probably have one cause. */
 const linkedWithinMs = 300_000;
 const linksMost = 10;
-/** Alerts open no more, so that people can still declare theirs. The rest gather in one incident. */
+/** Alerts open no more incidents than this, so that people can still declare theirs. The rest share one incident. */
 const mostByAlerts = mostOngoing / 2;
 const overflow = { title: "Alerts of many more services", service: null };
 
@@ -158,7 +158,7 @@ async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void
   for (const [id, groups] of joining) await join(taking, id, groups.flat());
 }
 
-/** Stricter than what people are offered: nobody is asked here. */
+/** Stricter than the match that people are offered, because nobody confirms it here. */
 function takesAlertsOf({ service: a, title }: Subject, other: Subject): boolean {
   const b = other.service;
   if (a?.cluster !== b?.cluster || a?.name !== b?.name) return false;

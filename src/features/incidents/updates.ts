@@ -1,4 +1,4 @@
-// Updates for stakeholders: a person sends them, and the bot reminds of them.
+// Sends an incident's updates to stakeholders, and reminds its people when one is overdue.
 
 import { bold, message, person } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

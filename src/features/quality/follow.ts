@@ -1,4 +1,4 @@
-// The end of `validate`: a Job that has ended well has not passed yet. Its result says that.
+// Reads the result of a `validate` Job after it ends, since a Job that succeeded may still have failed its checks.
 
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";

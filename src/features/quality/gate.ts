@@ -1,4 +1,4 @@
-// The gate of a dataset that the configuration names, as it is now: for rules of the policy and for steps of runbooks.
+// Reads the current quality gate of a configured dataset, for policy rules and runbook steps.
 import { gatesNeeded } from "../../approvals/policy/match-gate.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// The results that outlive their Jobs.
+// Stores a dataset's validation results, so that they outlive their Jobs.
 
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import { mostValidations, type Validation } from "../../core/records/quality.ts";

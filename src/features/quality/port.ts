@@ -1,4 +1,4 @@
-// The validations of datasets: read from their Jobs with one person's rights, and kept for when the Jobs are gone.
+// Reads a dataset's validations from their Jobs with one person's rights, and stores them for later.
 
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// A result comes from a log. Whoever may not read that log sees no result, nor one that somebody else has read.
+// Checks that a person may read the logs behind a validation result, even if somebody else has stored it.
 
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checksPort } from "../checks/port.ts";
 import { shortName } from "./model/dataset.ts";
 
-/** The policy's word on the log of a Job or a pod; null where it may be read. */
+/** Asks the policy about the log of a Job or a pod. Returns null if it may be read. */
 export type LogRules = (object: ObjectRef) => Refusal | null;
 
 export function logRulesOf(deps: Parameters<typeof checksPort>[0], person: Person): LogRules {

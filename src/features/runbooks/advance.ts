@@ -1,4 +1,4 @@
-// The job of a run: it takes the run as far as it can go now. All that it knows is in the store, so it can die at any await.
+// The job that advances a runbook run as far as it can. All its state is stored, so it may die at any await.
 
 import { stepTitle } from "../../changes/procedure.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
@@ -44,7 +44,7 @@ export async function advanceRun(
   return { againAt: deps.clock.now() };
 }
 
-/** When there is more to do; 0 for at once. */
+/** Returns when there is more to do; 0 means at once. */
 async function move(handling: Handling, run: Run): Promise<number> {
   const { deps } = handling;
   const { approved, procedure } = await approvalOf(deps.store, run.request);

@@ -1,4 +1,4 @@
-// The request in which a procedure was approved. Plan and votes are fixed once it has started, so a long one is read once.
+// Loads and caches the request in which a runbook was approved. Its plan and votes are fixed once it has started.
 
 import { kept } from "../../core/async/kept.ts";
 import type { RequestId } from "../../core/ids.ts";

@@ -1,4 +1,5 @@
-// A step that changes something becomes a request of its own: approved already, unless it goes beyond what people approved.
+// Creates the request for a runbook step that changes something.
+// It is already approved, unless it goes beyond what people approved.
 
 import { haltedNow } from "../../approvals/lifecycle/words.ts";
 import { isEnough } from "../../approvals/policy/steps.ts";
@@ -143,7 +144,7 @@ async function plannedNow(at: AtTurn, command: Command): Promise<Planned | Refus
   return isRefusal(question) ? question : { ...found, plan, asking, digestKey, question, incident };
 }
 
-/** In what it goes beyond, as a sentence; null where it does not. */
+/** Returns a sentence that says how the plan exceeds the approval, or null. */
 async function beyondApproval(
   { step, run }: AtTurn,
   planned: Planned,
@@ -178,7 +179,7 @@ async function beyondApproval(
   return risk === undefined ? null : `It has the risk ${risk.kind}, which was not approved.`;
 }
 
-/** The request, and the run's knowing of it, are one transaction: no step is asked for twice. */
+/** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */
 async function open(at: AtTurn, planned: Planned, decision: Ask["decision"], why: string | null): Promise<Move> {
   const { handling, approved, procedure, run, step, now } = at;
   const { deps } = handling;

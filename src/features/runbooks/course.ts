@@ -1,4 +1,4 @@
-// The course of a run: which step comes after a result, and what is said at the end. Pure.
+// The pure state machine of a runbook run: picks the next step after a result, and writes the final summary.
 
 import { stepTitle } from "../../changes/procedure.ts";
 import type { ProcedureChange, Step } from "../../core/records/procedure.ts";
@@ -39,7 +39,7 @@ function withoutUndo(run: Run): Run {
   return { ...run, trouble: { ...run.trouble, says, undoes: false } };
 }
 
-/** To the first step from there on that is due, or to the end. */
+/** Moves the run to the first due step at or after `from`, or to its end. */
 export function movedTo(procedure: Procedure, run: Run, from: number, now: number): Run {
   const position = procedure.steps.findIndex((step, at) => at >= from && isDue(step, run));
   const step = procedure.steps[position];

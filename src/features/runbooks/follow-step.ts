@@ -1,4 +1,4 @@
-// A step whose request is under way: it is waited for, called off at its deadline, and its end becomes the step's result.
+// Waits for a runbook step's request, cancels it at the deadline, and turns its end into the step's result.
 
 import { changedBeforeStart } from "../../approvals/lifecycle/course.ts";
 import type { RequestId } from "../../core/ids.ts";
@@ -74,7 +74,7 @@ async function afterRequest(at: AtTurn, request: Request): Promise<Move> {
   return { kind: "end", result };
 }
 
-/** Of one that wrote nothing, and that no person refused. */
+/** For a request that wrote nothing. It is never retried if a person refused it. */
 function isWorthAnotherTry({ run, step }: AtTurn, { state, says, requirement }: Request): boolean {
   if (state === "done" || run.turn.tries >= mostTries) return false;
   // A way back is asked for again when its card expired, or its requester left meanwhile.

@@ -1,4 +1,4 @@
-// Whether a step's metric is within its bounds now. What can't be known does not hold.
+// Checks whether a runbook step's metric is within its bounds. Missing data counts as outside.
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Person } from "../../core/person.ts";
@@ -19,7 +19,7 @@ export interface Reading {
   readonly says: string;
 }
 
-/** Refuses what no waiting mends: a wrong query, a missing server, a policy that does not let the person read there. */
+/** Refuses what waiting can't fix: a wrong query, a missing server, or a policy that denies the read. */
 export async function readMetric(deps: Deps, metric: Metric, person: Person): Promise<Reading | Refusal> {
   const { query, min, max, instance } = metric;
   const [server, other] = deps.systems.gauges().filter(({ name }) => instance === null || name === instance);

@@ -1,4 +1,4 @@
-// What a step's Job wrote: kept after its pod is gone, and shown to whoever may read logs there.
+// Saves the log of a runbook step's Job, and shows it only to people who may read logs in its namespace.
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { severalAtOnce } from "../../core/async/several-at-once.ts";

@@ -1,4 +1,4 @@
-// The turns of steps that change nothing: waits, metrics, questions and commands that read.
+// Runs the runbook steps that change nothing: waits, metrics, confirmations, gates and reads.
 
 import type { Command } from "../../core/records/procedure.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -26,7 +26,7 @@ export function confirmTurn({ run: { turn }, step, now }: AtTurn, question: stri
 }
 
 const lookEveryMs = 10_000;
-/** Of a longer time in which nobody looked, nothing is known. */
+/** After a longer gap between readings, the metric's hold time starts again. */
 const longestGapMs = 60_000;
 
 export async function metricTurn(at: AtTurn, metric: Extract<Pause, { kind: "metric" }>): Promise<Move> {

@@ -1,4 +1,4 @@
-// One command of a procedure, planned as the world is now; and what such a plan reaches.
+// Plans one runbook command against the current state, and lists what that plan can affect.
 
 import { digestOfText, shortDigest } from "../../core/json/digest.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
@@ -73,7 +73,7 @@ export async function planStep(
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
 }
 
-/** Its targets by their full names: at its turn nothing is guessed a second time. */
+/** Replaces the targets with their full names, so that nothing is guessed again when the step runs. */
 export function withExactTargets(command: Command, { invocation, targets }: Invoked): Command {
   const exact = Object.entries(invocation.args).filter(([key]) => Object.hasOwn(targets, key));
   return { ...command, typed: { ...command.typed, ...Object.fromEntries(exact) } };

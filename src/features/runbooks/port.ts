@@ -1,4 +1,4 @@
-// What verbs may ask of runbooks, runs and schedules, made of dispatch's own parts.
+// Implements the port through which verbs dry-run, list, confirm and stop runbooks, runs and schedules.
 
 import type { Tx } from "../../core/ports/store.ts";
 import type { Refusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// A runbook, or a command on a schedule, as the change that people approve.
+// Dry-runs a whole runbook or scheduled command, and builds the change that people approve.
 
 import { fullName } from "../../core/kube/kube.ts";
 import { enginesIn } from "../../core/ports/systems.ts";
@@ -123,7 +123,7 @@ async function rehearseTyped(planner: Planner, repeat: Repeat, asking: Asking): 
   };
 }
 
-/** Nobody schedules what the cluster refuses them. */
+/** Tries the command as the person, so that nobody schedules what the cluster refuses them. */
 async function asThePerson(
   planner: Planner,
   text: string,

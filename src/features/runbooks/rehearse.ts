@@ -1,4 +1,4 @@
-// What each step would do today, before anybody approves. Nothing is changed.
+// Dry-runs each step of a runbook before approval, to show what it would do today.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { impliedByPlan } from "../../changes/implied.ts";
@@ -76,7 +76,7 @@ export async function rehearseSteps(
   return { steps: earlier.map(({ step }) => step), risks: earlier.flatMap(({ risks }) => risks) };
 }
 
-/** What was approved is the procedure, and no plan of a step. */
+/** Drops the approved changes: people approve the runbook, not a step's plan. */
 export function askingAhead({ approved: _, ...asking }: Asking): Asking {
   return { ...asking, isAhead: true };
 }
@@ -101,7 +101,7 @@ function unchanging(step: Step, today: string, asks: StepQuestion | null): Seen 
 async function rehearseCommand(rehearsal: Rehearsal, declared: Step, command: Command): Promise<Seen | Refusal> {
   const { planner, asking } = rehearsal;
   const filled = fill(command, ownValues(asking.requestId ?? "run", asking.requestedAt));
-  // Nobody has approved anything yet: the account's eyes show only targets that the requester sees too.
+  // Nothing is approved yet, so the account may only resolve targets that the requester sees too.
   const seen = await invokeStep(planner, filled, { ...asking, person: rehearsal.requester });
   const found = isRefusal(seen) ? seen : await invokeStep(planner, withExactTargets(filled, seen.invoked), asking);
   if (isRefusal(found)) return found;
@@ -151,7 +151,7 @@ async function inNewNamespace(
   return isNew ? { ...made, changes, risks: riskFactsOf(changes), sensitive: false } : null;
 }
 
-/** What a step before it can put right. */
+/** Refusals that an earlier step can fix. */
 const ofTheMoment: ReadonlySet<RefusalCode> = new Set(["no-history", "no-such-revision", "paused"]);
 
 /** `resume` after `pause` has no plan today: the policy is asked about its targets as they are. */

@@ -1,4 +1,4 @@
-// The job of a schedule: at each of its times it starts a run or says why not, and moves on in the same transaction.
+// The job of a schedule: at each due time it starts a run or says why not, and advances in the same transaction.
 
 import { haltedNow } from "../../approvals/lifecycle/words.ts";
 import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
@@ -93,7 +93,10 @@ function whyNotThen(
   return isDayOf(calendar, due) || isDayOf(calendar, now) ? `The day is in the calendar ${except}.` : null;
 }
 
-/** No run begins of which a later step is known to be refused. A refusal: it can't be known just now. */
+/**
+ * Returns why the run is skipped, such as a step that is known to be denied. A refusal means that it can't be known
+ * now.
+ */
 async function whyNotNow(
   handling: Handling,
   { id, count }: Schedule,

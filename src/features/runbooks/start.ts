@@ -1,4 +1,4 @@
-// An approved runbook or schedule begins, in one transaction with the record of that; its request then follows it.
+// Starts an approved runbook or schedule, in one transaction with its record, and watches it for its request.
 
 import { changeView } from "../../changes/view.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";

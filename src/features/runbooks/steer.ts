@@ -1,4 +1,4 @@
-// What people do to a run or a schedule that is under way: confirm, stop, take back.
+// Lets people confirm, take over or stop a runbook run, and end a schedule.
 
 import { mayStop } from "../../approvals/quorum/who-counts.ts";
 import { stepTitle } from "../../changes/procedure.ts";
@@ -93,7 +93,7 @@ async function activeRun(tx: Tx, { id, by }: Steering): Promise<Run | Refusal> {
   return (await whyNotTheirs(tx, run, by)) ?? run;
 }
 
-/** As of a request that waits: whoever asked for it, and whoever could have denied it. */
+/** As for a waiting request, this allows the requester and anybody who could have denied it. */
 export async function whyNotTheirs(
   tx: Tx,
   { id, request, requester }: Pick<Run, "id" | "request" | "requester">,

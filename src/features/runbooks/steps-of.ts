@@ -1,4 +1,4 @@
-// A runbook with its parameters filled in, as one list of steps through which a run only moves forward.
+// Fills in a runbook's parameters, and flattens it into one list of steps that a run goes through in order.
 
 import { stepTitle } from "../../changes/procedure.ts";
 import type { JsonObject } from "../../core/json/json.ts";
@@ -44,7 +44,7 @@ export function stepsOf(filling: Filling): readonly Step[] | Refusal {
 }
 
 export function ofStep(step: Pick<Step, "name" | "role">, { code, message, hint }: Refusal): Refusal {
-  // A parameter that is missing opens the form; what a step lacks is its author's to mend.
+  // A missing parameter opens the form. An argument that a step lacks is for its author to fix.
   return refuse(code === "missing-argument" ? "bad-argument" : code, `Step “${stepTitle(step)}”: ${message}`, hint);
 }
 

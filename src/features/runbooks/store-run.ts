@@ -1,4 +1,4 @@
-// A run is stored with its message, its records and its jobs: all of them or none.
+// Stores a runbook run together with its message, audit records and jobs, atomically.
 
 import { canonicalJson, digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -30,7 +30,7 @@ export const mainJob = (run: Pick<Run, "id" | "request">, dueAt: number): Job =>
   dueAt,
 });
 
-/** A job of its own for each cause: one that is put while its like is in hand would be lost. */
+/** Each cause gets its own job id, because a job that is put while the same id runs would be lost. */
 export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: number): Job {
   return { ...mainJob(run, now), id: `${runKey(run)}:${cause}` };
 }

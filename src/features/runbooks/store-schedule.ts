@@ -1,4 +1,4 @@
-// A schedule is stored with its job, and ends with its record.
+// Stores the start and the end of a schedule, with its job, audit records and notifications.
 
 import { nextTime } from "../../core/cron/times.ts";
 import type { Person } from "../../core/person.ts";

@@ -1,4 +1,4 @@
-// Calls the approvers of a run whose cleanup is refused for its requester.
+// Asks a run's approvers to take over its cleanup when that is refused for its requester.
 import { stepTitle } from "../../changes/procedure.ts";
 import { type Message, message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -10,7 +10,7 @@ import { takeoverButton } from "./model/run-message.ts";
 
 type Calling = Pick<Deps, "channels" | "clock">;
 
-/** Whoever presses the button in vain must not be able to ring the approvers again and again. */
+/** A person whose takeover fails must not be able to notify the approvers again and again. */
 const quietMs = 3_600_000;
 
 export async function callForTakeover(deps: Calling, tx: Tx, run: Run): Promise<void> {

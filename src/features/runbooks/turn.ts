@@ -1,4 +1,4 @@
-// What the kinds of step share: what they are handed at their turn, and what they answer.
+// The context and result types that all kinds of runbook step share, and how a step handles a refusal.
 
 import type { Message } from "../../core/messages/message.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
@@ -16,7 +16,7 @@ import { deadlineOf } from "./course.ts";
 
 export interface AtTurn {
   readonly handling: Handling;
-  /** In which the procedure was approved. */
+  /** The request in which the runbook was approved. */
   readonly approved: Request;
   readonly procedure: ProcedureChange;
   readonly run: Run;
@@ -52,7 +52,7 @@ export const isCalledOff = ({ run, step }: AtTurn): boolean => run.trouble !== n
 
 const retryMs = 5_000;
 
-/** What passes is waited out until the step's deadline. What always runs waits for as long as it takes. */
+/** A transient refusal is retried until the step's deadline. A `finally` step retries for as long as it takes. */
 export function afterRefusal(at: AtTurn, refusal: Refusal): Move {
   const { run, step, now } = at;
   const says = refusal.message;

@@ -1,4 +1,5 @@
-// Today's replicas say nothing of a later `scale` where an earlier step changes them, or where they are already as it wants them.
+// Adds scale-down risks to a runbook's `scale` step when today's replicas say nothing about its effect.
+// That is so if an earlier step changes them, or if they already have the wanted value.
 import { numberAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";

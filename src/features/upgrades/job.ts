@@ -1,4 +1,4 @@
-// Moves an upgrade window on: it announces, counts down and reports. After a restart it goes on from the store.
+// The job of an upgrade window: it announces, counts down and reports, and resumes from the store after a restart.
 
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// The countdown of an upgrade window, and its report.
+// Renders the countdown and the report of an upgrade window.
 
 import { notRead } from "../../changes/render/gaps.ts";
 import { code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";

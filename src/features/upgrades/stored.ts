@@ -1,4 +1,4 @@
-// An upgrade window as it is stored from its approval until its report. Its freeze alone decides what is frozen.
+// Stores an upgrade window from its approval until its report. Its freeze alone decides what is frozen.
 
 import type { Json } from "../../core/json/json.ts";
 import type { PersonRef } from "../../core/person.ts";
@@ -12,7 +12,7 @@ import type { VersionsRead } from "../../kubernetes/versions.ts";
 export interface UpgradeWindow {
   readonly name: string;
   readonly place: WindowPlace;
-  /** The one that opened it. */
+  /** The request that opened it. */
   readonly request: Request["id"];
   /** It was announced before its start. */
   readonly isPlanned: boolean;

@@ -1,4 +1,4 @@
-// The on-call schedules of the configuration, each with its keeper.
+// Opens the configured on-call schedules, each with its source of shifts.
 import type { OnCallConfig } from "../../core/config/config.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -6,10 +6,10 @@ import type { OnCall, ShiftSource } from "../../core/ports/on-call.ts";
 import { rotation } from "./rotation.ts";
 import { makeOnCall, type Schedule } from "./schedules.ts";
 
-/** A rotation is computed, so that it is never too old: it is only laid out anew now and then. */
+/** A rotation is computed, so it is never stale. It is only recomputed now and then. */
 const rotationAge = { refreshMs: 3_600_000, maxAgeMs: 7_200_000 };
 
-/** `keeperOf`: of schedules that an outside system keeps. */
+/** `sourceOf` returns the source of a schedule that an outside system provides. */
 export function openOnCall(
   config: OnCallConfig,
   keeperOf: (schedule: string) => ShiftSource | null,

@@ -1,11 +1,11 @@
-// Shifts of people who are named by their sign-in, as the Slack account that is linked with it now.
+// Resolves on-call shifts that name a person by their sign-in to the linked Slack account.
 
 import type { Subject } from "../../core/person.ts";
 import { subjectIn } from "../../core/person.ts";
 import type { OnCall, Shift } from "../../core/ports/on-call.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
-/** Of somebody who has not signed in the account is not known: they stand there by their subject, and nobody is taken for them. */
+/** A person who has not signed in has no known account. Their shift shows their subject and matches nobody. */
 export function linkedShifts(onCall: OnCall, accountOf: (subject: Subject) => string | null): OnCall {
   const linked = (shift: Shift): Shift => {
     const subject = shift.userId === null ? null : subjectIn(shift.userId);

@@ -1,11 +1,11 @@
-// People as they are, and the schedules that they are on shift of now.
+// Adds to each person the schedules for which they are on call now.
 import type { Person } from "../../core/person.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { OnCall, OnShift } from "../../core/ports/on-call.ts";
 import type { People } from "../../core/ports/people.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
-/** A schedule that is not known gives nobody anything, and takes from everybody: who is on shift of it may be anybody. */
+/** An unknown schedule gives nobody rights and restricts everybody, because anybody may be on call in it. */
 export function onShiftPeople(people: People, onCall: OnCall, clock: Clock): People {
   return {
     ...people,

@@ -1,9 +1,9 @@
-// A rotation written in the configuration: each member for so many days, with handovers at a local time.
+// Computes the shifts of a configured rotation: each member for some days, with handovers at a local time.
 import type { RotationConfig } from "../../core/config/config.ts";
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { momentIn } from "../../core/time/zone.ts";
 
-/** No rotation is asked for so long a time that more handovers than this could lie in it. */
+/** An upper bound. No query covers enough time to hold more handovers. */
 const handoversMost = 2_000;
 const dayMs = 86_400_000;
 
@@ -29,7 +29,7 @@ function turnsOf({ members, zone, first, handoverMinute, days }: RotationConfig,
   return turns;
 }
 
-/** What is left of a turn: while somebody stands in, its owner is off. */
+/** Removes the overrides from a turn. Its owner is off while somebody else covers. */
 function without(turn: Shift, overrides: readonly Shift[]): readonly Shift[] {
   return overrides.reduce<readonly Shift[]>(
     (left, taken) =>

@@ -1,4 +1,4 @@
-// The schedules together: each asked of its keeper now and then, and remembered until that is too old.
+// Caches the on-call schedules: each is refreshed from its source, and used until it is too old.
 
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -11,9 +11,9 @@ import { shiftsAt } from "./shifts.ts";
 export interface Schedule {
   readonly name: string;
   readonly source: ShiftSource;
-  /** How often its keeper is asked. */
+  /** How often its source is asked. */
   readonly refreshMs: number;
-  /** What was heard longer ago says nothing any more. */
+  /** An older answer is not used. */
   readonly maxAgeMs: number;
 }
 
@@ -26,7 +26,7 @@ const dayMs = 86_400_000;
 /** Far enough back for the beginning of a shift that is on now, far enough ahead for the end of the next one. */
 const backMs = 14 * dayMs;
 const aheadMs = 30 * dayMs;
-/** A keeper that did not answer is not asked again at every look at a person. */
+/** A source that did not answer is not asked again at every lookup of a person. */
 const askAgainMs = 30_000;
 
 export function makeOnCall(schedules: readonly Schedule[], { clock, log }: { clock: Clock; log: Log }): OnCall {
@@ -42,7 +42,7 @@ export function makeOnCall(schedules: readonly Schedule[], { clock, log }: { clo
   };
 }
 
-/** Many may ask at once; the keeper is asked once. */
+/** Concurrent callers share one call to the source. */
 function remembering(
   { name, source, refreshMs, maxAgeMs }: Schedule,
   { clock, log }: { clock: Clock; log: Log },

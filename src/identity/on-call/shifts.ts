@@ -1,7 +1,7 @@
-// Shifts as a schedule's keeper gives them → who is on now, and who begins next.
+// Finds in a list of shifts who is on call now and who begins next.
 import type { OnShift, Shift } from "../../core/ports/on-call.ts";
 
-/** Pure. Shifts of one person that overlap or follow on are one, so that its end is the real one. */
+/** Pure. Merges one person's overlapping or adjacent shifts, so that the end is the real one. */
 export function shiftsAt(shifts: readonly Shift[], at: number): OnShift {
   const whole = joined(shifts);
   const now = whole.filter((shift) => shift.from <= at && at < shift.until);

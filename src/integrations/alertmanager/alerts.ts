@@ -1,4 +1,4 @@
-// `alerts`: what is firing, the worst and newest first, in the few lines that a phone shows.
+// `alerts`: lists the firing alerts, most severe and newest first, in few enough lines for a phone.
 import { formatServer } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { optionalAsTyped } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// The routine check of silences: those that last long, repeat another, or pile up.
+// The weekly check of Alertmanager silences: reports long ones, duplicates and too many.
 
 import { waitingFor } from "../../core/async/waiting.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";

@@ -1,4 +1,4 @@
-// What approved requests may change in Alertmanager: a silence is made, or ended.
+// Creates or ends an Alertmanager silence for an approved request.
 import { textAt } from "../../core/json/json.ts";
 import type { Effect, EffectKey, EffectsOf, Sent } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
@@ -33,7 +33,7 @@ function making(port: Alertmanager, { on, input }: EffectChange, key: EffectKey)
       if (isRefusal(found)) return found;
       const own = found.filter((silence) => silence.key === key);
       if (own.length === 0) return "undone";
-      // Whoever ended it in Alertmanager meant it: it is not made again.
+      // If somebody ended the silence in Alertmanager, it is not created again.
       return own.some(({ state, matchers }) => state !== "expired" && matchersText(matchers) === on) ? "done" : "other";
     },
     async send(deadlineMs, now) {

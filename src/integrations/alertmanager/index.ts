@@ -1,4 +1,4 @@
-// Alertmanager: its alerts, and the silences that people ask for.
+// Assembles the Alertmanager integration from its verbs and checks.
 
 import type { AnySystem } from "../system/define.ts";
 import { alerts } from "./alerts.ts";

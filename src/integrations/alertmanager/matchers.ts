@@ -1,4 +1,5 @@
-// Matchers as Alertmanager writes them: `service="checkout"`, `code=~"5.."`. Source: prometheus.io/docs/alerting/latest/configuration/#matcher.
+// Parses and formats Alertmanager matchers: `service="checkout"`, `code=~"5.."`.
+// Source: prometheus.io/docs/alerting/latest/configuration/#matcher.
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 export interface Matcher {

@@ -13,16 +13,16 @@ export interface Alert {
   readonly annotations: Readonly<Record<string, string>>;
   readonly since: number;
   readonly generatorUrl?: string;
-  /** Nobody is notified of the last two. */
+  /** Silenced and inhibited alerts notify nobody. */
   readonly state: "active" | "silenced" | "inhibited";
 }
 
 export interface Alertmanager {
   /** The cluster that the command is about. `alerts` and `silences` give those of all clusters. */
   readonly view: ClusterView;
-  /** Those that are firing and that all matchers fit. */
+  /** Returns the firing alerts that match all matchers. */
   alerts(matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal>;
-  /** Those in force and to come; what is over is kept for some days. */
+  /** Returns the active and pending silences. Alertmanager keeps expired ones for some days. */
   silences(which?: { readonly withExpired: boolean }): Promise<readonly Silence[] | Refusal>;
   /** When its process started, in ms. */
   startedAt(): Promise<number | Refusal>;

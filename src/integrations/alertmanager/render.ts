@@ -1,4 +1,4 @@
-// Alerts as a short list: those of one name stand together, and those that nobody is notified of are only counted.
+// Renders alerts as a short list, grouped by name. Silenced and inhibited alerts are only counted.
 
 import {
   type ClusterScope,
@@ -22,7 +22,7 @@ import { oneLine } from "../../core/text/one-line.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import type { Alert } from "./port.ts";
 
-/** Of one name, so that one noisy rule does not hide the others. */
+/** The limit per alert name, so that one noisy rule does not hide the others. */
 const ofOneMost = 3;
 
 const levels: Readonly<Record<string, number>> = { page: 3, critical: 3, error: 2, high: 2, warning: 1, medium: 1 };
@@ -35,11 +35,11 @@ const subjects = [
 ];
 
 export interface Asked {
-  /** "" for all. */
+  /** The typed filter; "" for all alerts. */
   readonly which: string;
   readonly on: { readonly title: string };
   readonly scope: ClusterScope;
-  /** Those of other clusters than the one that was asked about. */
+  /** The alerts of clusters other than the requested one. */
   readonly elsewhere: readonly Alert[];
 }
 

@@ -1,4 +1,4 @@
-// The alerts about a place, with the object that each names by the labels of the usual rules.
+// Turns alerts into diagnosis signals, each with the object that its labels name.
 
 import { type ClusterScope, defaultLabel } from "../../core/config/cluster-scope.ts";
 import type { Signal, Signals } from "../../core/ports/signals.ts";
@@ -6,7 +6,9 @@ import { firedAlert } from "../../core/records/alert.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Alert, Alertmanager } from "./port.ts";
 
-/** Label → the kind that it names, the nearest to the trouble first. Source: kubernetes-monitoring/kubernetes-mixin, alerts. */
+/**
+ * Maps a label to the kind that it names, most specific first. Source: kubernetes-monitoring/kubernetes-mixin, alerts.
+ */
 const kinds = {
   pod: "Pod",
   deployment: "Deployment",
@@ -42,7 +44,9 @@ function signalOf(alert: Alert, scope: ClusterScope): Signal {
   };
 }
 
-/** This alert of this object in this cluster. None where a label could be read as further words of a command. */
+/**
+ * Returns matchers for this alert, object and cluster; none if a label could be parsed as further command arguments.
+ */
 function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
   const names = [
     "alertname",

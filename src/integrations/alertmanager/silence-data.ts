@@ -1,4 +1,4 @@
-// Silences as Alertmanager keeps them. The request that made one stands in its comment.
+// Converts silences from and to Alertmanager's JSON. A silence's comment holds the request that created it.
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { EffectKey } from "../../core/ports/effects.ts";
@@ -12,9 +12,9 @@ export interface Silence {
   readonly startsAt: number;
   readonly endsAt: number;
   readonly createdBy: string;
-  /** Without the request. */
+  /** The comment, without the request key. */
   readonly why: string;
-  /** Of the request that made it; null: somebody made it in another way. */
+  /** The key of the request that created it; null if it was created in another way. */
   readonly key: EffectKey | null;
 }
 
@@ -49,11 +49,11 @@ export function matcherJson({ name, how, value }: Matcher): JsonObject {
   return { name, value, isRegex: how.endsWith("~"), isEqual: how.startsWith("=") };
 }
 
-/** In one order, so that the same ones are the same text. */
+/** Formats matchers in sorted order, so that equal sets give equal text. */
 export const matchersText = (matchers: readonly Matcher[]): string =>
   [...new Set(matchers.map(matcherText))].sort().join(", ");
 
-/** What people type for it: the request, which they know, else the beginning of its id. */
+/** Returns the id that people type: the request id, which they know, or else the start of the silence's id. */
 export const shortId = ({ id, key }: Silence): string => key?.slice(0, key.lastIndexOf("-")) ?? id.slice(0, 8);
 
 export function thingOf(silence: Silence): TemporaryThing {

@@ -1,4 +1,4 @@
-// `silence`: nobody is notified of some alerts for a time.
+// `silence`: mutes the matching alerts for a time.
 
 import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
 import { askerName } from "../../core/records/agent.ts";
@@ -25,7 +25,7 @@ const shownMost = 5;
 
 interface Facts {
   readonly matchers: readonly Matcher[];
-  /** That are firing and that it would hide. */
+  /** The firing alerts that the silence would hide. */
   readonly hidden: readonly Alert[];
   readonly view: ClusterView;
 }
@@ -52,7 +52,7 @@ export const silence = system.change({
     const matchers = narrowed(view, given);
     const wrong = tooWide(given) ?? wrongLength(typed, ms, alertmanager.longestSilenceMs);
     if (wrong !== null) return wrong;
-    // Alertmanager judges the patterns: what it cannot read is refused here.
+    // Alertmanager validates the patterns, so one that it cannot read is refused here.
     const found = await alertmanager.alerts(matchers);
     return isRefusal(found) ? found : { matchers, view, hidden: found.filter(({ state }) => state === "active") };
   },
@@ -71,7 +71,7 @@ export const silence = system.change({
   },
 });
 
-/** An equality with a value: what is empty, or a pattern, may fit every alert. */
+/** Requires one equality with a value: an empty value or a pattern may match every alert. */
 function tooWide(matchers: readonly Matcher[]): Refusal | null {
   if (matchers.some(({ how, value }) => how === "=" && value !== "")) return null;
   const hint = "Add a label with its value, for example service=checkout.";
@@ -98,7 +98,7 @@ function clustersNote(matchers: readonly Matcher[], view: ClusterView): readonly
     : [`It names no cluster, so it holds in ${formatClusters(view)}.`];
 }
 
-/** Said of the moment of the request: it stands on the card for as long as that waits. */
+/** Uses the past tense, because the note stays on the card while the request waits. */
 function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
   if (hidden.length === 0) return "No alert was firing that it hides.";
   const names = hidden.slice(0, shownMost).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);

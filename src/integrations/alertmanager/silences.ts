@@ -1,4 +1,4 @@
-// `silences`: which alerts nobody is notified of, who wanted it so, why, and until when.
+// `silences`: lists the active and pending silences, with author, reason and end.
 import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";

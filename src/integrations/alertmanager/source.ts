@@ -1,4 +1,4 @@
-// Alertmanager's own list of firing alerts, with the keys that its webhook gives them.
+// Lists Alertmanager's firing alerts with the same keys that its webhook gives them.
 
 import { mapInSlices } from "../../core/async/turns.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";

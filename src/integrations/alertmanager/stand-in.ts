@@ -1,4 +1,4 @@
-// An Alertmanager with a few made-up alerts of the sample shop. It judges matchers and keeps silences as the real one does.
+// A fake Alertmanager with sample alerts. It validates matchers and stores silences as the real one does.
 import { createHash, randomUUID } from "node:crypto";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
@@ -29,7 +29,7 @@ interface Sample {
   readonly minutes: number;
   readonly inhibitedBy: readonly string[];
   readonly rule?: string;
-  /** Of one that was posted. */
+  /** Set for an alert that was posted. */
   readonly startsAt?: string;
 }
 const samples: readonly Sample[] = [
@@ -98,7 +98,7 @@ function answer(
   return { status: 200, body: found.map((alert) => alertJson(alert, active)) };
 }
 
-/** Those of checkout fire since a few minutes after its trouble began, and end with it. */
+/** The alerts of checkout start a few minutes after its outage began, and end with it. */
 function alertsIn(alerts: readonly Sample[], trouble: StandInCall["trouble"]): readonly Sample[] {
   if (trouble === undefined) return alerts;
   const minutes = Math.max(0, Math.floor((Date.now() - trouble.fromMs) / minuteMs) - 6);
@@ -172,7 +172,7 @@ function matcherIn(text: string): Matcher | string {
   return wrongPattern(matcher) ?? matcher;
 }
 
-/** The commonest mistake, in its words. */
+/** Detects the most common mistake, with Alertmanager's error message. */
 function wrongPattern({ value, isRegex }: Matcher): string | null {
   const isOpen = isRegex && value.split("(").length > value.split(")").length;
   return isOpen ? `error parsing regexp: missing closing ): \`^(?:${value})$\`` : null;

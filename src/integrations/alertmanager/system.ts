@@ -1,4 +1,5 @@
-// Alertmanager as the bot knows it. Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
+// Defines the Alertmanager system: its port, settings and API client.
+// Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
 import { emptyView } from "../../core/config/cluster-scope.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
@@ -73,7 +74,7 @@ async function silences(api: JsonApi, withExpired: boolean): Promise<readonly Si
 async function send(api: JsonApi, ask: JsonAsk): Promise<Sent> {
   const answer = await api.send(ask);
   if (answer.kind !== "answer") return answer;
-  // Of a silence that is gone, newer versions say so: what is read back tells.
+  // Newer versions answer with an error for a silence that is gone. The read-back decides the outcome.
   if (answer.status < 300 || ask.method === "DELETE") return { kind: "done" };
   return { kind: "refused", refusal: api.says("its address has no API v2") };
 }

@@ -1,4 +1,4 @@
-// `unsilence`: ends a silence before its time, whoever made it.
+// `unsilence`: ends a silence early, whoever created it.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { durationWord, word } from "../../core/verbs/params.ts";
@@ -7,7 +7,7 @@ import { endSilence } from "./effects.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";
 
-/** What a silence goes on for must be worth a command. */
+/** With less time left than this, an undo is not worth offering. */
 const leastMs = 60_000;
 
 export const unsilence = system.change({

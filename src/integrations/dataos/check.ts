@@ -1,4 +1,5 @@
-// What is wrong with a manifest, each error with its path. Source: dataos.info, resources/manifest_attributes and each type's page.
+// Validates a DataOS manifest and lists each error with its path.
+// Source: dataos.info, resources/manifest_attributes and each type's page.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -11,7 +12,7 @@ type Errors = readonly string[];
 const common = ["name", "version", "type", "tags", "description", "owner", "layer"];
 const versions = ["v1", "v1beta", "v1alpha", "v2alpha", "v1beta1"];
 
-/** Values are quoted only of fields that hold no secret. What a stack takes is left to DataOS. */
+/** Quotes values only from fields that hold no secret. DataOS validates the settings of a stack. */
 export function errorsIn(resource: JsonObject): Errors {
   const type = textAt(resource, "type");
   const section = type === "instance-secret" && resource.instanceSecret !== undefined ? "instanceSecret" : type;

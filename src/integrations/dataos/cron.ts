@@ -1,4 +1,4 @@
-// The crons of workflows and clusters, and their next times.
+// Parses the cron schedules of DataOS workflows and clusters, and computes their next times.
 
 import { nextTime } from "../../core/cron/times.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -51,7 +51,7 @@ export const isZoneName = (zone: string): boolean => /^(UTC|[A-Z][\w+-]*(\/[A-Z]
 
 export const zoneIn = (entry: Json | undefined): string => textAt(entry, "timezone") || "UTC";
 
-/** Of a schedule or a scaling cron, in its own zone, within `startOn` and `endOn`. */
+/** Formats the next times of a schedule or a scaling cron, in its own zone, within `startOn` and `endOn`. */
 export function nextText(entry: Json | undefined, now: number, count = 3): string {
   const zone = zoneIn(entry);
   const from = Math.max(now, Date.parse(textAt(entry, "startOn")) - 1 || 0);

@@ -1,4 +1,5 @@
-// What approved requests change in DataOS. It has no conditional write, so each resource is read again right before it is written.
+// Applies approved changes to DataOS resources.
+// DataOS has no conditional write, so each resource is read again right before it is written.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Effect, EffectsOf, Look, Sent } from "../../core/ports/effects.ts";
@@ -65,7 +66,7 @@ const same = (one: Json | undefined, other: Json | undefined): boolean =>
   canonicalJson(one ?? null) === canonicalJson(other ?? null);
 const inPlace = ({ workspace }: Ref) => (workspace === "" ? {} : { workspace });
 
-/** Of a field that `apply` takes out. */
+/** The value shown for a field that `apply` removes. */
 export const removed = "(removed)";
 
 function applying(
@@ -103,7 +104,7 @@ function applying(
 export const runsAtOnce = (resource: Json): boolean =>
   at(resource, "type") === "workflow" && at(resource, "workflow", "schedule") === undefined;
 
-/** Its words may hold a value in part or encoded, so none of them are told. */
+/** Drops DataOS's error text, which may hold a secret value in part or encoded. */
 function withoutItsWords(sent: Sent): Sent {
   if (sent.kind !== "refused") return sent;
   const message = sent.refusal.message.replace(

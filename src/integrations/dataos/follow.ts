@@ -1,4 +1,4 @@
-// What was sent, watched to its end. Whatever is not seen in time is reported as it was last seen.
+// Polls DataOS until a change or a run has finished. After a timeout, reports the last state that it saw.
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
@@ -33,7 +33,7 @@ export function followed(see: () => Promise<Seen>): NonNullable<Effect["follow"]
 
 interface Settling {
   readonly isDone: (live: JsonObject | null) => boolean;
-  /** Of a cluster: so many must run. */
+  /** For a cluster: the number of replicas that must run. */
   readonly replicas?: number | undefined;
   readonly next: (() => Promise<Seen>) | null;
 }
@@ -64,7 +64,7 @@ export function runOf({ started, nodes }: Runtime): string {
   return started || (pods.length === 0 ? "" : shortDigest(digestOf(pods)));
 }
 
-/** `earlier`: the run before, whose end says nothing of this one. */
+/** `earlier` identifies the previous run, whose result says nothing about this one. */
 export function runEnd(api: JsonApi, ref: Ref, earlier: string): () => Promise<Seen> {
   let ownStart = "";
   return async () => {

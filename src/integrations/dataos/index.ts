@@ -1,4 +1,4 @@
-// DataOS, twice under one name: an access target, whose use cases people have for a time, and servers with resources.
+// Registers DataOS twice under one name: as a target of temporary access, and as a server with resources.
 
 import { accessTargets } from "../system/access-target.ts";
 import { type AnySystem, defineSystem } from "../system/define.ts";

@@ -1,4 +1,5 @@
-// The calls of Poros, which keeps the resources of DataOS. docs/integrations/dataos.md says which are documented and which are inferred.
+// API client for Poros, which stores the resources of DataOS.
+// docs/integrations/dataos.md says which calls are documented and which are inferred.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -35,7 +36,7 @@ export async function listResources(api: JsonApi, ref: Omit<Ref, "name">): Promi
   return Array.isArray(read) && read.every(isJsonObject) ? read : api.unreachable(notUnderstood);
 }
 
-/** null where there is none. An answer about another resource is none that is understood. */
+/** Returns null if there is no such resource. An answer about another resource is refused as not understood. */
 export async function findResource(api: JsonApi, ref: Ref, signal?: AbortSignal): Promise<JsonObject | null | Refusal> {
   const read = await api.read(pathOf(ref), signal && { signal });
   if (read === null || isRefusal(read)) return read;

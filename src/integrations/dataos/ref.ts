@@ -1,4 +1,5 @@
-// Which resource is meant: by -t, -w and -n, or by an identifier. Source: dataos.info, resources/manifest_attributes.
+// Parses and formats references to DataOS resources, given by -t, -w and -n or by an identifier.
+// Source: dataos.info, resources/manifest_attributes.
 
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
@@ -33,12 +34,14 @@ export type Named = { readonly [Key in keyof typeof refParams]?: string | undefi
 
 export interface Wanted {
   readonly verb: string;
-  /** That the verb works on; the first is meant where none is named. Absent: all, and one must be named. */
+  /**
+   * The types that the verb works on; the first is the default. If absent, all types are allowed and one must be named.
+   */
   readonly only?: readonly string[];
   readonly isNameOptional?: true;
 }
 
-/** The name is "" where it may be left out and is. */
+/** The name is "" if it is optional and left out. */
 export function refOf(named: Named, { verb, only, isNameOptional }: Wanted): Ref | Refusal {
   const said = spelledOut(named);
   if (isRefusal(said)) return said;

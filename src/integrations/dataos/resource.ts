@@ -1,4 +1,4 @@
-// A resource as DataOS gives it: what was defined, apart from its state and with its secret values hidden.
+// Reads a DataOS resource: separates its definition from its state, and hides its secret values.
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { maskShapes } from "../../core/secrets/secret-shapes.ts";
@@ -7,13 +7,13 @@ import { oneLine } from "../../core/text/one-line.ts";
 
 export const hidden = "(hidden)";
 
-/** The tag by which an `apply` is found again when nobody heard the answer. */
+/** The tag that identifies an `apply` later, if its response was lost. */
 export const markOf = (key: string): string => `countersign:${key}`;
 const isMark = (tag: Json): boolean => typeof tag === "string" && tag.startsWith(markOf("r-"));
 
 const ofServer = ["status", "uid", "created", "updated", "generation", "stamp", "workspace"];
 
-/** As a manifest has it. */
+/** Returns the resource as a manifest has it, without the server's fields. */
 export function definitionOf(resource: JsonObject): JsonObject {
   const tags = listAt(resource, "tags").filter((tag) => !isMark(tag));
   const kept = Object.entries(resource).filter(([key]) => key !== "tags" && !ofServer.includes(key));
@@ -73,7 +73,7 @@ export function leavesOf(value: Json, path = ""): readonly (readonly [string, Js
   return parts.length === 0 ? [[path, value]] : parts.flatMap(([next, one]) => leavesOf(one, `${path}${next}`));
 }
 
-/** Where a mask stands in place of a secret: written back, the mask would replace it. */
+/** Returns the paths of masked secrets. Written back, the mask would replace the secret. */
 export function maskedPaths(definition: JsonObject): readonly string[] {
   const secret = new Set(leavesOf(withoutSecrets(definition)).flatMap(([path, one]) => (one === hidden ? [path] : [])));
   const isMasked = (path: string, text: string) =>
@@ -81,7 +81,7 @@ export function maskedPaths(definition: JsonObject): readonly string[] {
   return leavesOf(definition).flatMap(([path, one]) => (typeof one === "string" && isMasked(path, one) ? [path] : []));
 }
 
-/** A word of DataOS in a table or a sentence of ours. */
+/** Reads a DataOS value for use in a table or sentence: redacted, on one line and shortened. */
 export const wordAt = (value: Json, ...path: readonly string[]): string => oneLine(redact(textAt(value, ...path)), 120);
 
 export const statusOf = (resource: Json): string =>

@@ -1,4 +1,4 @@
-// Whose rights a resource gets. DataOS sees only the bot's API key, so the bot says in the manifest who owns it and whom it runs as.
+// Sets and checks the owner and run-as user in a DataOS manifest, since DataOS sees only the bot's API key.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { leavesOf, withValue } from "./resource.ts";
@@ -6,7 +6,7 @@ import { leavesOf, withValue } from "./resource.ts";
 export interface Acting {
   /** The person's DataOS user; null where the bot does not know it. */
   readonly user: string | null;
-  /** That anybody may name. */
+  /** The users that anybody may name. */
   readonly runAsUsers: readonly string[];
   readonly live: JsonObject | null;
 }
@@ -21,7 +21,9 @@ export function foreignUsers(resource: JsonObject, { user, runAsUsers, live }: A
   });
 }
 
-/** With the owner that it has, else the person; and whatever runs, running as the person unless it names a user. */
+/**
+ * Keeps the current owner, or else sets the person. Anything that runs does so as the person, unless it names a user.
+ */
 export function asPerson(resource: JsonObject, { user, live }: Acting): JsonObject {
   const owner = textAt(live, "owner") || user;
   const owned = { ...resource, ...(resource.owner === undefined && owner !== null && { owner }) };
@@ -34,7 +36,7 @@ export function asPerson(resource: JsonObject, { user, live }: Acting): JsonObje
   return { ...owned, workflow: withValue(resource.workflow, ["dag"], dag) };
 }
 
-/** Access goes by `grant`, whose rules, limits and end these verbs would get around. */
+/** Refuses grants and access policies: they would bypass the rules, limits and expiry of `grant`. */
 export function givesAccess(resource: JsonObject): Refusal | null {
   const gives = leavesOf(resource).some(
     ([path, value]) =>

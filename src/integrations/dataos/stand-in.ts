@@ -1,4 +1,4 @@
-// DataOS' resources and users, as far as they are documented: grants are applied, read and deleted by name.
+// A fake of the documented DataOS API for users and grants. Grants are applied, read and deleted by name.
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import type { DataosSettings } from "./target.ts";
 

@@ -1,4 +1,4 @@
-// Runs of a workflow: started again, paused, resumed and stopped.
+// Re-runs, pauses, resumes or stops a DataOS workflow for an approved request.
 import { textAt } from "../../core/json/json.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
@@ -23,7 +23,9 @@ const ends: Readonly<Record<Steer, (now: Runtime, earlier: string) => boolean>> 
 
 const isSteer = (effect: string): effect is Steer => Object.hasOwn(ends, effect);
 
-/** What of a runtime is approved. A run that goes on gains pods, so only its start tells which one it is. */
+/**
+ * Returns the part of a runtime that is approved. A running workflow gains pods, so only its start time identifies it.
+ */
 export function stateOf(steer: Steer, now: Runtime): Readonly<Record<"runtime" | "last run", string>> {
   return { runtime: isUnderWay(now) ? "running" : now.status, "last run": steer === "run" ? runOf(now) : now.started };
 }

@@ -1,4 +1,4 @@
-// The resources of DataOS as the bot knows them: a server, and who a person is there.
+// Defines the DataOS resource system: its settings, its API client and the lookup of a person's DataOS user.
 import { lastingClaim } from "../../core/config/lasting-claim.ts";
 import * as s from "../../core/config/settings.ts";
 import type { Person } from "../../core/person.ts";

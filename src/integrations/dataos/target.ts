@@ -1,5 +1,6 @@
-// Use cases of DataOS, by its grant resources. Source: dataos.info, docs/resources/grant and docs/resources/manifest_attributes; the
-// paths are those of the Poros and Heimdall REST interfaces as its documentation and Python SDK show them (docs/use/temporary-access.md).
+// Grants and revokes DataOS use cases through grant resources.
+// Source: dataos.info, docs/resources/grant and docs/resources/manifest_attributes. The paths are those of the Poros
+// and Heimdall REST interfaces as its documentation and Python SDK show them (docs/use/temporary-access.md).
 import { createHash } from "node:crypto";
 import { type UseCase, useCaseIdIn, useCaseName } from "../../core/config/access-targets.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -13,7 +14,7 @@ export interface DataosSettings {
   readonly name: string;
   /** The claim of the sign-in that holds the DataOS user id. */
   readonly claim: string;
-  /** That may be given. */
+  /** The use cases that may be granted. */
   readonly useCases: readonly UseCase[];
 }
 
@@ -82,7 +83,7 @@ async function observe(api: JsonApi, member: Member, role: string): Promise<Memb
   if (isRefusal(read)) return read;
   const isInForce = read !== null && at(read, "grant", "approve") === true && textAt(read, "status") !== "deleted";
   if (!isInForce) return { isMember: false, otherwise: "" };
-  // Somebody wrote into it: it is in force, so it has not ended, and it is not what was approved, so it was not given.
+  // An edited grant is still in force but is not what was approved, so it counts as neither revoked nor granted.
   return isOf(read, member, role)
     ? { isMember: true, otherwise: "" }
     : api.says(`the grant ${name} is about something else than was given`);

@@ -1,4 +1,4 @@
-// Evaluates the queries that the bot writes, on documents whose index maps names as keyword, as text, or as both.
+// Evaluates the bot's queries for the fake Elasticsearch, on fields mapped as keyword, as text or as both.
 import { type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 
 /** `dynamic` is text with a `.keyword` beside it, as in an index without a template. */
@@ -23,7 +23,7 @@ function termsOf({ mapping }: Document, field: string, text: string | undefined)
   return mapping === "keyword" || field.endsWith(".keyword") ? [text] : wordsOf(text);
 }
 
-/** Throws where it is none that the server knows. */
+/** Throws for a query type that the server does not know. */
 export function fitsOf(query: Json): Fits {
   const [[kind, inner] = ["", null]] = Object.entries(mapAt(query));
   const [[field, value] = ["", null]] = Object.entries(mapAt(inner));
@@ -66,5 +66,5 @@ function boolOf(inner: Json): Fits {
   };
 }
 
-/** About as the standard analyzer takes a text apart. */
+/** Splits a text roughly as the standard analyzer does. */
 const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? [];

@@ -1,2 +1,2 @@
-// Elasticsearch and OpenSearch, which `search` asks.
+// Exports the Elasticsearch and OpenSearch integration, a log source for `search`.
 export { system as elasticsearch } from "./system.ts";

@@ -1,4 +1,5 @@
-// What is sought, as a query object. Source: elastic.co/docs/reference/query-languages/querydsl; OpenSearch has the same.
+// Builds the Elasticsearch query for a log search.
+// Source: elastic.co/docs/reference/query-languages/querydsl; OpenSearch has the same.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
@@ -9,9 +10,9 @@ import { levelWords } from "../system/log-search.ts";
  * without a template), or as text alone. On text, `term: shop` also finds `shop-payroll`.
  */
 interface Condition {
-  /** Fits exactly, in the first two. */
+  /** Matches exactly, in the first two mappings. */
   readonly exact: JsonObject;
-  /** May fit, in the third. Only the line itself tells. */
+  /** May match, in the third mapping. Only the line itself can confirm it. */
   readonly inText: JsonObject;
 }
 
@@ -19,7 +20,7 @@ export const baseField = (field: string): string => field.replace(/\.keyword$/, 
 
 const anyOf = (should: readonly JsonObject[]): JsonObject => ({ bool: { should, minimum_should_match: 1 } });
 
-/** `words`: what each fitting value begins with. */
+/** `words`: the prefixes of the matching values. */
 function conditionOn(field: string, query: (field: string) => JsonObject, words: readonly string[]): Condition {
   const base = baseField(field);
   const keyword = `${base}.keyword`;
@@ -48,12 +49,12 @@ function conditionsOf({ namespace, pods, cluster }: Sought, fields: Fields): rea
   ];
 }
 
-/** Of the lines that `queryOf` finds, those that surely are of the place. Only these are counted. */
+/** Matches those results of `queryOf` that certainly belong to the scope. Only these are counted. */
 export function exactPlace(sought: Sought, fields: Fields): JsonObject {
   return { bool: { filter: conditionsOf(sought, fields).map(({ exact }) => exact) } };
 }
 
-/** What people wrote is only ever the text of a phrase: all else filters, and nothing that must fit widens what is filtered. */
+/** Typed text is only ever a phrase to match. Everything else is a filter, which the phrase cannot widen. */
 export function queryOf(sought: Sought, fields: Fields, texts: readonly string[]): JsonObject {
   const { text, level, fromMs, untilMs } = sought;
   const words = level === null ? [] : levelWords(level);

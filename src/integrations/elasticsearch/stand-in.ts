@@ -1,4 +1,5 @@
-// An Elasticsearch that keeps the last hour of the sample shop's logs, as Filebeat sends them. It reads so much of a query as the bot writes.
+// A fake Elasticsearch with the last hour of the sample shop's logs, as Filebeat sends them.
+// It understands only the queries that the bot writes.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";

@@ -1,4 +1,5 @@
-// Elasticsearch and OpenSearch as the bot knows them. Source: elastic.co/docs/api/doc/elasticsearch, “Run a search”; docs.opensearch.org.
+// Defines Elasticsearch and OpenSearch as a log source: settings and API client.
+// Source: elastic.co/docs/api/doc/elasticsearch, “Run a search”; docs.opensearch.org.
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -28,7 +29,7 @@ export const system = defineSystem<Logs, Settings>({
   name: "elasticsearch",
   title: "Elasticsearch",
   settings,
-  // An API key as it is shown when it is made; what has a colon is a user and a password.
+  // The token is an API key as Elasticsearch shows it at creation, or `user:password` if it has a colon.
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `ApiKey ${token}`,
   open: (api, given) => searchIn(searching(api, given), given.fields),
@@ -59,7 +60,7 @@ function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
       const read = await api.read(`/${index}/_field_caps`, { query });
       if (isRefusal(read)) return read;
       if (read === null) return api.says(`it has no index ${index}`);
-      // What is taken apart into words can't be compared as a whole.
+      // A field that is split into words can't be compared as a whole.
       return Object.entries(mapAt(read, "fields")).flatMap(([name, types]) =>
         Object.keys(mapAt(types)).some((type) => /keyword|wildcard/.test(type)) ? [name] : [],
       );
@@ -114,7 +115,7 @@ function lineOf(hit: Json, found: Fields, texts: readonly string[]): LogLine & O
   return { ...originOf(whole, found), atMs: Number(first("@timestamp")), pod: whole(found.pod), text };
 }
 
-/** It answers with what it has when time is up or a part of it is away. */
+/** Elasticsearch returns partial results after a timeout, or when shards are unavailable. */
 function warningsIn(answer: Json, title: string): readonly string[] {
   const [failed, total] = [numberAt(answer, 0, "_shards", "failed"), numberAt(answer, 0, "_shards", "total")];
   const why = textAt(answer, "_shards", "failures", 0, "reason", "reason");

@@ -1,4 +1,4 @@
-// `call`: one HTTP request to an endpoint that the configuration names.
+// `call`: sends one HTTP request to a configured endpoint.
 
 import { httpCall } from "../../core/ports/effects.ts";
 import { flagOf, wordOf } from "../../core/verbs/params.ts";

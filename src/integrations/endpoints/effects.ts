@@ -1,4 +1,4 @@
-// An approved call: sent once, and its answer is all that is ever known of it.
+// Sends an approved HTTP call exactly once. The response is the only evidence of its result.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { type EffectKey, type EffectsOf, httpCall, type Sent } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -55,7 +55,7 @@ function outcomeOf(api: JsonApi, answer: JsonAnswer): Sent {
 }
 
 const shownMost = 200;
-/** Longer than any secret that begins in what is shown: half a secret has no shape. */
+/** Longer than any secret that begins in the shown part, because half a secret matches no pattern. */
 const searchedMost = 20_000;
 
 function startOf(text: string): string {

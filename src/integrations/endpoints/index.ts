@@ -1,4 +1,4 @@
-// Hosts that runbooks may call, and the verb that calls them.
+// Assembles the integration for HTTP endpoints that runbooks may call, with its verb `call`.
 import type { AnySystem } from "../system/define.ts";
 import { call } from "./call.ts";
 import { system } from "./system.ts";

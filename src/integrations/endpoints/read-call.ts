@@ -1,4 +1,4 @@
-// The method, path and body of a call. No path that is taken leads out of the configured URL.
+// Validates the method, path and body of a `call`. No accepted path can leave the configured URL.
 
 import type { Json } from "../../core/json/json.ts";
 import { jsonLimits, readJson } from "../../core/json/read-json.ts";
@@ -11,7 +11,7 @@ export const example = `call POST /cache/flush --body '{"region":"eu"}'`;
 
 export const wrong = (message: string): Refusal => refuse("bad-argument", message, `For example: \`/ops ${example}\``);
 
-/** One spelling each: a rule about DELETE must not be passed by “delete”. */
+/** Accepts only upper case, so that “delete” cannot bypass a rule about DELETE. */
 export function readMethod(text: string): (typeof methods)[number] | Refusal {
   return (
     methods.find((method) => method === text) ??

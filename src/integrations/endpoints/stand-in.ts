@@ -1,4 +1,4 @@
-// An endpoint that takes every call.
+// A fake HTTP endpoint that accepts every call.
 import type { StandIn } from "../system/stand-in.ts";
 import type { Settings } from "./system.ts";
 

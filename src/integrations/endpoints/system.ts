@@ -1,4 +1,4 @@
-// An HTTP endpoint of which the bot knows only the address.
+// Defines a generic HTTP endpoint as an outside system, with an optional health check path.
 
 import * as s from "../../core/config/settings.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

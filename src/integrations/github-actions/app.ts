@@ -1,4 +1,5 @@
-// A GitHub App's secrets: its key buys installation tokens, and its webhook is signed. Source: docs.github.com/apps.
+// Authenticates as a GitHub App: gets installation tokens and checks webhook signatures.
+// Source: docs.github.com/apps.
 import { createHmac, createPrivateKey, type KeyObject, sign, timingSafeEqual } from "node:crypto";
 import { textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -6,7 +7,7 @@ import type { JsonApi } from "../https/json.ts";
 
 export interface Credential {
   client(): Promise<JsonApi | Refusal>;
-  /** GitHub has refused the token: the next call gets a new one. */
+  /** Call this when GitHub refuses the token: the next call gets a new one. */
   forget?(): void;
 }
 

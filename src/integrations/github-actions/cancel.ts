@@ -1,4 +1,4 @@
-// `workflow cancel`: stops a run.
+// `workflow cancel`: cancels a GitHub Actions run.
 import { refuse } from "../../core/refusal.ts";
 import { onRun } from "./on-run.ts";
 import { findRun } from "./runs.ts";

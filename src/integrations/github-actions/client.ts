@@ -1,4 +1,4 @@
-// Calls on one of the configured repositories.
+// GitHub API client for one of the configured repositories.
 import { type Json, listAt } from "../../core/json/json.ts";
 import type { Gate } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

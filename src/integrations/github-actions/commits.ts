@@ -1,4 +1,4 @@
-// The commits between an environment's last successful deployment and a waiting one.
+// Lists the commits between an environment's last successful deployment and a waiting one.
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { FoundRun } from "./runs.ts";

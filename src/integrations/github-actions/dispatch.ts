@@ -1,4 +1,5 @@
-// An approved start of a workflow. GitHub takes no commit and no idempotency key, so the bot checks before and after, and never repeats.
+// Starts a GitHub workflow for an approved request.
+// GitHub takes no commit and no idempotency key, so the bot checks before and after, and never retries.
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectKey } from "../../core/ports/effects.ts";

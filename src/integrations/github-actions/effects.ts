@@ -1,4 +1,4 @@
-// What approved requests do to a run: each is one call, and is never sent again.
+// Re-runs, cancels or approves a GitHub Actions run for an approved request, by one call that is never retried.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import type { Effect, EffectKey, EffectsOf, Look } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";

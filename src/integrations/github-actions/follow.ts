@@ -1,4 +1,5 @@
-// Follows one attempt of a run to its end. What can't be read, or does not end in time, is not confirmed.
+// Polls one attempt of a GitHub Actions run until it ends.
+// A run that can't be read, or does not end in time, is not confirmed.
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -9,11 +10,11 @@ import { showCommand } from "./words.ts";
 /** GitHub ends a job on its own runners after six hours. */
 export const followedForMs = 6 * 3_600_000;
 
-/** Two calls a look are 360 an hour, of an installation's 5,000. */
+/** Two calls per poll make 360 an hour, of an installation's 5,000. */
 const slowestMs = 20_000;
 
 interface Followed {
-  /** `says` is what was recorded of the sending. An outcome ends the following. */
+  /** `says` is the recorded result of the sending. Returning an outcome ends the watch. */
   readonly find: (says: string) => Promise<Run | GoalOutcome | Refusal>;
   readonly wanted: "success" | "cancelled";
 }

@@ -1,4 +1,4 @@
-// GitHub Actions and its verbs.
+// Assembles the GitHub Actions integration from its verbs.
 import type { AnySystem } from "../system/define.ts";
 import { cancel } from "./cancel.ts";
 import { deploy } from "./deploy.ts";

@@ -1,4 +1,5 @@
-// The inputs that a workflow's file declares, and people's values for them. Source: GitHub's workflow syntax, on.workflow_dispatch.
+// Parses the inputs that a workflow file declares, and validates people's values for them.
+// Source: GitHub's workflow syntax, on.workflow_dispatch.
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { FormField } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

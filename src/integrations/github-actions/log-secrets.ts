@@ -1,4 +1,5 @@
-// Secrets in a job's log. GitHub masks only those that it knows, and prints each step's environment and commands.
+// Redacts secrets in a GitHub Actions job log.
+// GitHub masks only those that it knows, and prints each step's environment and commands.
 import { redact } from "../../core/secrets/secrets.ts";
 
 const word = "(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|secret)[_-]?key)";

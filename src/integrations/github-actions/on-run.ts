@@ -1,4 +1,4 @@
-// What the changes of an existing run share: each is bound to one attempt and its commit.
+// Builds the shared part of a plan that changes an existing run, bound to one attempt and its commit.
 import type { SystemDraft } from "../system/change.ts";
 import { followedForMs } from "./follow.ts";
 import type { FoundRun } from "./runs.ts";

@@ -1,4 +1,4 @@
-// What dispatch asks of GitHub without a command: CI results, waiting deployments, and their rejection.
+// Implements the pipelines port on GitHub: reads CI results, lists waiting deployments and rejects them.
 
 import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import type { Sent } from "../../core/ports/effects.ts";

@@ -1,4 +1,4 @@
-// `workflow rerun`: one more attempt of a run that has ended.
+// `workflow rerun`: starts another attempt of a finished run.
 
 import { refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";

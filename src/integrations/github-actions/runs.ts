@@ -1,4 +1,4 @@
-// Runs, jobs and refs, as they are read from GitHub.
+// Reads runs, jobs and refs from the GitHub API.
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";

@@ -1,4 +1,4 @@
-// The repository that the stand-in holds: its commits, its workflow files and a job's log.
+// The sample repository of the fake GitHub: its commits, workflow files, runs and a job's log.
 import { createHash } from "node:crypto";
 
 export const commitOf = (message: string) => ({
@@ -89,7 +89,7 @@ export function jobsJson(run: SampleRun, attempt: number) {
   ];
 }
 
-/** What tests change to play GitHub's part. */
+/** Creates the mutable state that tests change to play GitHub's part. */
 export function sampleRepository() {
   const commits = sampleCommits.map(commitOf);
   const runs: SampleRun[] = [];

@@ -1,4 +1,4 @@
-// The keys that a server of GitHub Actions has besides its address and token.
+// The configuration schema of a GitHub Actions server, apart from its address and token.
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";

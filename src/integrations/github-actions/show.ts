@@ -1,4 +1,4 @@
-// `workflow show`: a run's jobs, and the end of the log of each step that failed.
+// `workflow show`: shows a run's jobs, and the end of the log of each failed step.
 import { bold, code, message, type Piece } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { visibleLines } from "../../core/text/visible.ts";
@@ -12,7 +12,7 @@ import { runRow } from "./workflows.ts";
 
 const mostLogs = 3;
 const shownLines = 20;
-/** More than a private key has, so that one is seen from its first line. */
+/** More lines than a private key has, so that redaction sees its first line. */
 const searchedLines = 300;
 const longestLine = 300;
 

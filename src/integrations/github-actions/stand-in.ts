@@ -1,4 +1,4 @@
-// GitHub's REST API for one repository, as docs.github.com/rest describes it, for the demo and the tests.
+// A fake of GitHub's REST API for one repository, after docs.github.com/rest, for the demo and the tests.
 import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import {

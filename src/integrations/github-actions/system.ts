@@ -1,4 +1,4 @@
-// GitHub Actions as the bot knows it. Source: docs.github.com/rest/actions.
+// Defines the GitHub Actions system: its credentials and its health check. Source: docs.github.com/rest/actions.
 
 import { at, listAt } from "../../core/json/json.ts";
 import { pipelineSystem } from "../../core/records/ci.ts";

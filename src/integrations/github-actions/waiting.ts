@@ -1,4 +1,4 @@
-// Which deployments of a run wait for a protected environment, and who triggered them.
+// Finds the deployments of a run that wait for a protected environment, and who triggered them.
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { WaitingDeployment } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// The parameters that the verbs share, and text from GitHub as people are shown it.
+// Shared parameters of the `workflow` verbs, and helpers that make GitHub's text safe to show.
 
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
@@ -24,7 +24,7 @@ export const runParam = wordOf<number>({ usage: "RUN", summary: "the run's id" }
 
 export const workflowWords = { usage: "FILE", summary: "the workflow's file, such as deploy.yml" };
 
-/** Never by its id or title: a rule about a workflow must not be passed under another name. */
+/** Accepts only the file name, never an id or title, so that another name cannot bypass a rule about the workflow. */
 export function readWorkflow(text: string): string | Refusal {
   if (/^[\w.-]{1,100}\.ya?ml$/.test(text)) return text;
   return refuse(

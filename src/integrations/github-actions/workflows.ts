@@ -1,4 +1,4 @@
-// `workflows`: the newest runs of a repository.
+// `workflows`: lists the newest GitHub Actions runs of a repository.
 import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { flagOf, onOff, optionalWordOf } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// GitHub's issues as a tracker. Source: docs.github.com/rest/issues/issues.
+// Creates and tracks incident follow-ups as GitHub issues. Source: docs.github.com/rest/issues/issues.
 
 import type { TrackerSettings } from "../../core/config/tracker.ts";
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// The issues of one repository, for a token without push access: GitHub silently drops its labels.
+// A fake of one repository's GitHub issues, for a token without push access, whose labels GitHub silently drops.
 import { type Json, textAt } from "../../core/json/json.ts";
 import {
   failedWith,

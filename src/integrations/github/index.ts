@@ -1,4 +1,4 @@
-// GitHub, in whose teams people are members for a time.
+// Defines the GitHub integration, which grants temporary membership of teams.
 
 import { accessTargets } from "../system/access-target.ts";
 import { defineSystem } from "../system/define.ts";

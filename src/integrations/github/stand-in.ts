@@ -1,4 +1,4 @@
-// GitHub's REST API for team memberships, as its documentation says it answers.
+// A fake of GitHub's REST API for team memberships, following its documentation.
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import type { GitHubSettings } from "./target.ts";
 
@@ -10,7 +10,7 @@ export interface GitHubState {
   readonly invited: Set<string>;
   /** Logins in its child team, `breakers-night`: members of the parent too. */
   readonly children: Set<string>;
-  /** Teams that are there. */
+  /** The teams that exist. */
   readonly slugs: Set<string>;
 }
 
@@ -49,7 +49,7 @@ function answer(call: StandInCall, state: GitHubState): StandInAnswer {
 const held = (isIn: boolean): StandInAnswer =>
   isIn ? { status: 200, body: { role: "member", state: "active" } } : missing();
 
-/** Whoever is not in the organization is sent an invitation: the membership is pending. */
+/** A user outside the organization gets an invitation, so the membership is pending. */
 function membership(
   { method }: StandInCall,
   login: string,

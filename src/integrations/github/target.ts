@@ -1,4 +1,5 @@
-// Teams of a GitHub organization. Source: docs.github.com/rest/teams/members, /rest/teams/teams, /rest/orgs/members, /rest/users/users.
+// Adds people to the teams of a GitHub organization and removes them, for temporary access.
+// Source: docs.github.com/rest/teams/members, /rest/teams/teams, /rest/orgs/members, /rest/users/users.
 import { at, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
@@ -10,9 +11,9 @@ import { Team } from "./team.ts";
 export interface GitHubSettings {
   readonly name: string;
   readonly organization: string;
-  /** The claim of the sign-in that holds the account's number, which never changes; a login can be given up and taken by another. */
+  /** The sign-in claim that holds the account's number. The number never changes; a login can pass to another user. */
   readonly claim: string;
-  /** Slugs of the teams that may be given. */
+  /** Slugs of the teams that may be granted. */
   readonly teams: readonly string[];
 }
 
@@ -52,7 +53,7 @@ async function findAccount(api: JsonApi, settings: GitHubSettings, person: Perso
   return isRefusal(id) ? id : accountOf(api, id);
 }
 
-/** The login as of now, by the account's number: between two calls it may have changed hands. */
+/** Looks up the current login by the account's number, because a login may change owner between two calls. */
 async function accountOf(api: JsonApi, id: string, signal?: AbortSignal): Promise<Member | Refusal> {
   const account = await api.read(`/user/${encodeURIComponent(id)}`, signal === undefined ? {} : { signal });
   if (isRefusal(account)) return account;

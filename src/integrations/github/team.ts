@@ -1,4 +1,4 @@
-// One team of a GitHub organization: who is in it, and by which way.
+// Reads, adds and removes the members of one GitHub team, and detects membership through child teams.
 import { textAt } from "../../core/json/json.ts";
 import type { Membership, MembershipOutcome } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -29,11 +29,11 @@ export class Team {
     const read = await this.#api.read(this.#membership(login));
     if (isRefusal(read)) return read;
     if (read !== null) return this.#membershipOf(login, textAt(read, "state") === "active");
-    // The same answer stands for a team that was renamed, or that the credential may not see: then it says nothing of members.
+    // GitHub also answers 404 for a team that was renamed or is hidden from the credential, so check the team.
     return (await this.whyNotThere()) ?? { isMember: false, otherwise: "" };
   }
 
-  /** Whoever is not in the organization would be sent an invitation, which nobody approved: refused before. */
+  /** Refuses users outside the organization: GitHub would send them an invitation, which nobody approved. */
   async add(login: string, signal: AbortSignal): Promise<MembershipOutcome> {
     const inside = await this.#api.read(`${this.#orgPath}/memberships/${encodeURIComponent(login)}`, { signal });
     if (isRefusal(inside)) return { kind: "refused", refusal: inside };
@@ -49,7 +49,7 @@ export class Team {
     return { kind: "unknown", says: "GitHub answered that the membership is not active yet" };
   }
 
-  /** GitHub's 404 is of somebody who is not in it, and of a team that is not there: what is read back tells them apart. */
+  /** A 404 means either no member or no such team. Reading the membership back tells them apart. */
   async remove(login: string, signal: AbortSignal): Promise<MembershipOutcome> {
     const answer = await this.#api.send({ method: "DELETE", path: this.#membership(login), signal });
     return answer.kind === "answer" ? { kind: "done" } : answer;

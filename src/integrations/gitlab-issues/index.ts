@@ -1,4 +1,4 @@
-// GitLab's issues as a tracker. Source: docs.gitlab.com/api/issues.
+// Creates and tracks incident follow-ups as GitLab issues. Source: docs.gitlab.com/api/issues.
 
 import type { TrackerSettings } from "../../core/config/tracker.ts";
 import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";

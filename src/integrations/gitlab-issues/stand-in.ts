@@ -1,4 +1,4 @@
-// The issues of one GitLab project. It obeys the quick action /close in a description.
+// A fake of one GitLab project's issues. It obeys the quick action /close in a description.
 import { type Json, textAt } from "../../core/json/json.ts";
 import {
   failedWith,

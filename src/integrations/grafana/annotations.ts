@@ -1,10 +1,10 @@
-// A change that ran, as an annotation that any dashboard can show. Source: grafana.com/docs, “Annotations HTTP API”.
+// Writes a Grafana annotation for each change that ran. Source: grafana.com/docs, “Annotations HTTP API”.
 import type { ChangeMarks, RanChange } from "../../core/ports/change-marks.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 
 const path = "/api/annotations";
-/** Grafana's default for all tags of one annotation, as JSON. */
+/** Grafana's default limit for all tags of one annotation, as JSON. */
 const tagsMost = 500;
 
 export function annotations(api: JsonApi): ChangeMarks {

@@ -1,4 +1,4 @@
-// `dashboards`: links to the dashboards of a workload or a namespace, filled in, or to those with some words in their titles.
+// `dashboards`: links to the Grafana dashboards of a workload or a namespace, or searches them by title.
 
 import { type Message, message, type Piece } from "../../core/messages/message.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
@@ -48,7 +48,7 @@ export const dashboards = system.read({
 interface Told {
   readonly about: string | null;
   readonly hasMore: boolean;
-  /** Of the server. */
+  /** The server's title. */
   readonly title: string;
 }
 

@@ -1,4 +1,4 @@
-// Grafana, and the verb that asks it.
+// Assembles the Grafana integration, with its verb `dashboards`.
 import type { AnySystem } from "../system/define.ts";
 import { dashboards } from "./dashboards.ts";
 import { system } from "./system.ts";

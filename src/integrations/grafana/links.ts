@@ -1,4 +1,4 @@
-// Links to dashboards with the place and the time filled in.
+// Builds links to Grafana dashboards, with cluster, namespace, workload and time range filled in.
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 
@@ -7,11 +7,11 @@ export interface Dashboard {
   readonly title: string;
   /** "" outside of any folder. */
   readonly folder: string;
-  /** By the configuration. */
+  /** Set for the workload dashboard that the configuration names. */
   readonly isForWorkloads?: true;
 }
 
-/** How titles end, whatever stands before. Source: kubernetes-monitoring/kubernetes-mixin, dashboards/resources. */
+/** The endings of the dashboards' titles. Source: kubernetes-monitoring/kubernetes-mixin, dashboards/resources. */
 const titles = {
   pod: "Compute Resources / Pod",
   workload: "Compute Resources / Workload",
@@ -20,7 +20,7 @@ const titles = {
 
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"];
 
-/** The one of the mixin's dashboards that shows such a place. */
+/** Picks the dashboard that shows this kind of scope: a pod, a workload or a namespace. */
 export function dashboardFor(known: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {
   if (namespace === null) return null;
   const sort = object === null ? "namespace" : object.kind === "Pod" ? "pod" : "workload";
@@ -29,7 +29,7 @@ export function dashboardFor(known: readonly Dashboard[], { namespace, object }:
   return own ?? known.find(({ title }) => title.endsWith(titles[sort])) ?? null;
 }
 
-/** Grafana passes over variables that a dashboard does not have. */
+/** Grafana ignores variables that a dashboard does not have. */
 export function pathTo(
   { uid }: Pick<Dashboard, "uid">,
   { namespace, object, fromMs, untilMs }: PagePlace,

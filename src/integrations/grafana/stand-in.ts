@@ -1,4 +1,4 @@
-// A Grafana with the dashboards of kubernetes-mixin and a few of the sample shop. It keeps annotations.
+// A fake Grafana with the dashboards of kubernetes-mixin and a few of the sample shop. It stores annotations.
 import type { Json } from "../../core/json/json.ts";
 import { isJsonObject, listAt } from "../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
@@ -22,7 +22,7 @@ const dashboards: readonly Shown[] = [
 ];
 
 export interface Kept {
-  /** What was posted, as it came. */
+  /** The posted annotations, unchanged. */
   readonly annotations: readonly Json[];
 }
 

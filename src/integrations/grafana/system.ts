@@ -1,4 +1,5 @@
-// Grafana as the bot knows it. Source: grafana.com/docs, “Folder/Dashboard Search HTTP API”.
+// Defines the Grafana system: its port, settings and API client.
+// Source: grafana.com/docs, “Folder/Dashboard Search HTTP API”.
 import { type ClusterView, emptyView } from "../../core/config/cluster-scope.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
@@ -12,18 +13,18 @@ import { type Dashboard, dashboardFor, pathTo } from "./links.ts";
 
 export interface Grafana {
   readonly view: ClusterView;
-  /** Those with these words in their titles; all for "". */
+  /** Returns the dashboards with these words in their titles; all for "". */
   search(words: string): Promise<readonly Dashboard[] | Refusal>;
-  /** Asks anew which dashboards it has for places in clusters. */
+  /** Refreshes the cached list of dashboards for pods, workloads and namespaces. */
   look(): Promise<Refusal | null>;
-  /** Of those that it had at the last look. */
+  /** Picks the dashboard for a scope from the cached list. */
   about(place: PagePlace): Dashboard | null;
-  /** null where the address must not be shown. */
+  /** Returns the dashboard's URL; null if the address must not be shown. */
   page(dashboard: Dashboard, place: PagePlace, view: ClusterView): string | null;
   readonly marks: ChangeMarks | null;
 }
 
-/** What one search gives at most. */
+/** The most results of one search. */
 export const searchMost = 50;
 
 const settings = s.object("Its own settings.", [], {
@@ -65,7 +66,7 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
     };
   },
   inView: (port, view) => ({ ...port, view }),
-  // The bot examines its systems each minute: what links need is known before anybody asks.
+  // The bot checks its systems each minute, so the cache for links is filled before anybody asks.
   examine: (port) => port.look(),
   pages: (port) => ({
     about(place) {

@@ -1,4 +1,5 @@
-// Which addresses the bot may connect to on a configuration's behalf (RFC 6890, the special-purpose registries of IANA).
+// Checks which IP addresses the bot may connect to for a configured URL.
+// Source: RFC 6890, the special-purpose registries of IANA.
 import { BlockList, isIPv6 } from "node:net";
 
 /** Metadata services, broadcasts and the like: never, whatever the configuration says. */
@@ -12,13 +13,13 @@ const privately = listOf(
   ["::1/128", "fc00::/7"],
 );
 
-/** Nobody's: only documentation names them. */
+/** Reserved for documentation; no host has them. */
 const nowhere = listOf(["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"], ["100::/64", "2001:db8::/32"]);
 
 export interface Allowed {
-  /** Whether the host may stand in a private network. */
+  /** Whether the host may be in a private network. */
   readonly privateAddresses: boolean;
-  /** Only there: what is sent without TLS must not leave it. */
+  /** Whether the host must be in a private network, because the traffic has no TLS. */
   readonly onlyPrivate?: boolean;
 }
 

@@ -1,4 +1,5 @@
-// One call to an address that the configuration names: no redirect, and no way into a private network, nor http, unless it allows that.
+// Makes one HTTP call to a configured URL, without following redirects.
+// Private networks and plain http are refused unless the configuration allows them.
 import { type LookupAddress, type LookupOptions, lookup } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
 import { Agent, request } from "undici";
@@ -7,9 +8,9 @@ import { type Allowed, whyNoAddress } from "./addresses.ts";
 export interface Getting {
   readonly headers: Readonly<Record<string, string>>;
   readonly maxBytes: number;
-  /** For everything: the name, the connection, the answer to its last byte. */
+  /** Covers the DNS lookup, the connection and the whole response. */
   readonly timeoutMs: number;
-  /** Whether the host may stand in a private network. */
+  /** Whether the host may be in a private network. */
   readonly privateAddresses: boolean;
   /** Certificates (PEM) to trust in place of the usual ones. */
   readonly ca?: string;
@@ -23,15 +24,15 @@ export type Got =
 export interface Calling extends Getting {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly body?: string;
-  /** Ends it earlier than its own time, where several calls share one. */
+  /** Aborts the call before its own timeout, for calls that share a deadline. */
   readonly signal?: AbortSignal;
-  /** Told where a redirect leads. The call still fails. */
+  /** Receives the target of a redirect. The call still fails. */
   readonly onRedirect?: (location: string) => void;
   /** An answer over `maxBytes` loses its start instead of failing. */
   readonly keepsEnd?: true;
 }
 
-/** How the reason begins where there was more than is read: whoever asked for many things may ask for fewer. */
+/** The start of the reason for an oversized response. A caller that sees it may ask for fewer items. */
 export const tooLarge = "its answer is larger than";
 
 export const redirected = "it answered with a redirect, which is not followed";
@@ -45,8 +46,9 @@ export async function get(url: URL, getting: Getting): Promise<Got> {
 }
 
 /**
- * Never throws, never sent twice. `failed`: it surely had no effect, since it never left or was turned away; `unanswered`: it was
- * sent, and whether it was done is not known.
+ * Never throws and never retries.
+ * `failed`: the call certainly had no effect, because it was never sent or was turned away.
+ * `unanswered`: it was sent, and its outcome is unknown.
  */
 export async function call(url: URL, calling: Calling): Promise<Called> {
   const { method, body: sent, headers: given, signal, ca } = calling;
@@ -101,7 +103,7 @@ function allowedFor(url: URL, { privateAddresses }: Getting): Allowed {
   return { privateAddresses, onlyPrivate: url.protocol === "http:" };
 }
 
-/** A host that is an address is never looked up, so it is judged here. */
+/** A literal IP address skips the DNS lookup, so it is checked here. */
 function whyNot(url: URL, getting: Getting): string | null {
   if (url.protocol !== "https:" && !(url.protocol === "http:" && getting.privateAddresses))
     return "its address does not begin with https";
@@ -114,7 +116,7 @@ class AddressRefused extends Error {
   override readonly name = "AddressRefused";
 }
 
-/** All that a name resolves to must be allowed: which of them is taken is nobody's choice here. */
+/** Every address of the name must be allowed, because any of them may be used. */
 function guardedLookup(allowed: Allowed): LookupFunction {
   return (hostname: string, options: LookupOptions, done) => {
     lookup(hostname, { ...options, all: true }, (error: Error | null, found: LookupAddress[]) => {

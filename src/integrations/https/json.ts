@@ -1,4 +1,4 @@
-// JSON calls of one outside system, with its address and credential; what goes wrong is a refusal that names the system.
+// A JSON HTTP client for one outside system. It turns failures into refusals that name the system.
 
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { type JsonProblem, jsonLimits } from "../../core/json/read-json.ts";
@@ -8,22 +8,25 @@ import { type Calling, call, tooLarge } from "./get.ts";
 import { ownWords } from "./own-words.ts";
 
 export interface JsonApiSettings {
-  /** For people. */
+  /** The system's name in messages. */
   readonly system: string;
-  /** Where all paths start. */
+  /** The base URL of all paths. */
   readonly base: string;
   /** Sent with every call, credential included. */
   readonly headers: Readonly<Record<string, string>>;
   readonly privateAddresses: boolean;
   readonly ca?: string;
-  /** Taken out of whatever it answers, by their values. */
+  /** Values that are redacted from every response. */
   readonly secrets?: readonly string[];
 }
 
 export type JsonAnswer =
-  /** `body`: of a text that is JSON. */
+  /** `body` is null unless the text is JSON. */
   | { readonly kind: "answer"; readonly status: number; readonly body: Json | null; readonly text: string }
-  /** `why` completes "it cannot be asked: …"; `status` and `says` where it answered: its own words, "" where it gave none. */
+  /**
+   * `why` completes "it cannot be asked: …". If the server answered, `status` is set and `says` is its error message,
+   * or "".
+   */
   | {
       readonly kind: "refused";
       readonly refusal: Refusal;
@@ -39,16 +42,16 @@ const maxBytes = 4_000_000;
 
 export interface JsonAsk {
   readonly method: Calling["method"];
-  /** Below the base; what people gave is already encoded. */
+  /** Relative to the base URL. User input in it must already be encoded. */
   readonly path: string;
   /** A list is sent as the same key several times. */
   readonly query?: Readonly<Record<string, string | readonly string[]>>;
   readonly body?: Json;
-  /** Beside those that are sent with every call. */
+  /** Added to the headers that every call has. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Whether it changes nothing there. Absent: only a GET changes nothing. */
+  /** Whether the call changes nothing. By default only a GET counts as a read. */
   readonly isRead?: boolean;
-  /** What it shares its time with. */
+  /** A deadline shared with other calls. */
   readonly signal?: AbortSignal;
 }
 
@@ -59,12 +62,12 @@ export class JsonApi {
     this.#settings = settings;
   }
 
-  /** Its name for people. */
+  /** The system's name in messages. */
   get system(): string {
     return this.#settings.system;
   }
 
-  /** The address of a page of its own, for people; null where the configured path holds a secret. */
+  /** The URL of one of the system's web pages, for links; null if the configured path holds a secret. */
   page(path: string, base = this.#settings.base): string | null {
     const { pathname } = new URL(base);
     const isSecret = this.#settings.secrets?.some((secret) => pathname.includes(secret)) === true;
@@ -101,7 +104,10 @@ export class JsonApi {
     return got.status === 200 ? withoutSecrets(got.text, secrets) : this.says(`it answered ${got.status}`);
   }
 
-  /** Any answer with a status below 300, or 404; everything else is refused, by what the system means with it. */
+  /**
+   * Returns an answer for a status below 300 or 404. Other statuses become a refusal, or `unknown` for a write with
+   * 5xx.
+   */
   async send(ask: JsonAsk): Promise<JsonAnswer> {
     const { base, system, privateAddresses, ca } = this.#settings;
     const headers = { ...this.#settings.headers, ...ask.headers };
@@ -142,14 +148,14 @@ export class JsonApi {
       : this.unreachable("its answer is not understood");
   }
 
-  /** It has nothing of that name, or hides it from the bot's credential. */
+  /** The refusal for something that does not exist, or is hidden from the bot's credential. */
   hasNo(what: string): Refusal {
     const { system } = this.#settings;
     const hint = "Ask whoever runs it whether it was renamed, and whether the bot's credential may see it.";
     return refuse("no-such-role", `${system} shows no ${what}.`, hint);
   }
 
-  /** What the configuration does not give is never added to. */
+  /** The refusal for a team or group that the configuration does not list. Nobody is ever added to one. */
   notNamed(what: string, given: readonly string[]): Refusal {
     const { system } = this.#settings;
     const hint = `Of it there is ${given.join(", ") || "nothing"} in the configuration.`;

@@ -1,4 +1,4 @@
-// What a server itself says of a “no”, as one line for people.
+// Extracts a server's own error message from its response, as one redacted line.
 import { isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 
@@ -8,14 +8,14 @@ const longest = 300;
 /** Where APIs put it: Prometheus and Alertmanager, PagerDuty, Elasticsearch, GitHub and Grafana, SCIM (RFC 7644) and RFC 9457. */
 const places = [["error"], ["error", "message"], ["error", "reason"], ["message"], ["detail"], ["title"]] as const;
 
-/** "" where there are none, or where a whole page came. */
+/** Returns "" if there is no message, or if the response is an HTML page. */
 export function ownWords(body: Json | null, text: string): string {
   const words = isJsonObject(body)
     ? (places.map((place) => textAt(body, ...place)).find((said) => said !== "") ?? fieldErrors(body))
     : typeof body === "string"
       ? body
       : text;
-  // Before it is cut: half a secret has no shape.
+  // Redact before cutting: half a secret no longer matches its pattern.
   const line = redact(words.replaceAll(/\s+/g, " ").trim().replace(/\.$/, ""));
   if (line.startsWith("<")) return "";
   return line.length > longest ? `${line.slice(0, longest)}…` : line;

@@ -1,9 +1,11 @@
-// By what a person is found in another system: a claim of their sign-in, or why there is none.
+// Reads a person's id in another system from a claim of their sign-in.
 import { claimOf } from "../../core/kube/link-claim.ts";
 import type { Person } from "../../core/person.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
-/** Refuses with `not-linked` whoever has not signed in, and whose sign-in told nothing that `form` fits (never a guess). */
+/**
+ * Refuses with `not-linked` if the person is not signed in, or if the claim does not match `form`. It never guesses.
+ */
 export function toldId(
   person: Person,
   how: { readonly system: string; readonly claim: string; readonly form: RegExp },

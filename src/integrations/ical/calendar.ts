@@ -1,4 +1,4 @@
-// A schedule that is a calendar at an address: its events as shifts.
+// Reads on-call shifts from an iCalendar feed.
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
@@ -11,7 +11,7 @@ export interface CalendarSettings {
   readonly people: ReadonlyMap<string, string>;
 }
 
-/** Who is on call is asked while people wait. */
+/** Short, because people are waiting during an on-call lookup. */
 const timeoutMs = 5_000;
 
 export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource {
@@ -28,7 +28,9 @@ export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource 
   };
 }
 
-/** Those of its attendees who are known; without any, whom its title names; else somebody whom the configuration does not know. */
+/**
+ * One shift for each attendee, or the title, that the configuration maps to a user; otherwise one shift without a user.
+ */
 function shiftsOf(event: Occurrence, people: ReadonlyMap<string, string>): readonly Shift[] {
   const time = { from: event.from, until: event.until };
   const shifts = [...event.attendees, event.title].flatMap((whom): Shift[] => {
@@ -39,7 +41,7 @@ function shiftsOf(event: Occurrence, people: ReadonlyMap<string, string>): reado
   return [...new Map(shifts.map((shift) => [shift.userId, shift])).values()];
 }
 
-/** A name whose letters were lost on the way is nobody's in the configuration. */
+/** A name with broken encoding matches nobody in the configuration, so the label says why. */
 function whyUnknown(title: string): string {
   return title.includes("\uFFFD") ? " (this calendar is not in UTF-8: export it so)" : "";
 }

@@ -1,4 +1,4 @@
-// A calendar's text → its events within a time, repetitions counted out (RFC 5545).
+// Parses an iCalendar text into the events in a time range, with recurrences expanded (RFC 5545).
 import ICAL from "ical.js";
 import { isZone, momentIn } from "../../core/time/zone.ts";
 
@@ -16,7 +16,7 @@ export interface Wanted {
   readonly until: number;
 }
 
-/** Repetitions are counted from the first one on; a calendar with more than this before the end is no list of shifts. */
+/** Recurrences are expanded from the first one. A calendar with more than this many is not an on-call schedule. */
 const repetitionsMost = 100_000;
 
 /** Throws for a text that is no calendar, and for one that repeats too often. Cancelled events are left out. */
@@ -58,7 +58,7 @@ function repeated(event: ICAL.Event, { wanted, zone, budget }: Counting): readon
     if (budget.left < 0) throw new Error("it repeats too often");
     const { item, startDate, endDate } = event.getOccurrenceDetails(next);
     found.push(...occurrence(item, startDate, endDate, zone));
-    // A changed repetition may be moved: the plain time of the repetition says whether the rest is still wanted.
+    // An overridden recurrence may have moved, so its original time decides when to stop.
     if (msOf(next, zone, tzidOf(event)) >= wanted.until) break;
   }
   return found;
@@ -79,7 +79,7 @@ function occurrence(event: ICAL.Event, start: ICAL.Time, end: ICAL.Time, zone: s
   ];
 }
 
-/** Days, and times without a zone of their own, are the calendar's; a zone that it names and does not describe is IANA's. */
+/** Dates and floating times use the calendar's zone. A zone that is named but not defined is taken from IANA. */
 function msOf(time: ICAL.Time, zone: string, tzid: string): number {
   if (!time.isDate && time.zone !== ICAL.Timezone.localTimezone) return time.toUnixTime() * 1_000;
   const day = Date.UTC(time.year, time.month - 1, time.day);
@@ -91,7 +91,7 @@ function tzidOf(event: ICAL.Event): string {
   return String(event.component.getFirstProperty("dtstart")?.getParameter("tzid") ?? "");
 }
 
-/** Calendars of Google, Apple and others say their own zone so; without it, UTC. */
+/** Google, Apple and others name the calendar's zone in X-WR-TIMEZONE. The default is UTC. */
 function zoneOf(calendar: ICAL.Component): string {
   const named = String(calendar.getFirstPropertyValue("x-wr-timezone") ?? "");
   return isZone(named) ? named : "UTC";

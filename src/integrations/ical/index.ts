@@ -1,4 +1,4 @@
-// Calendars at an address, which keep who is on call.
+// Defines the iCalendar integration, which reads on-call schedules from a URL.
 import { defineSystem } from "../system/define.ts";
 import { examineShifts, schedules } from "../system/schedule.ts";
 import { calendar } from "./calendar.ts";

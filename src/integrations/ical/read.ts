@@ -1,4 +1,4 @@
-// A calendar's text read in a thread of its own, within a time and a memory.
+// Parses an iCalendar text in a worker thread, with limits on time and memory.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Occurrence, Wanted } from "./events.ts";

@@ -1,4 +1,4 @@
-// A calendar of shifts at an address: one week of one person, again and again.
+// A fake iCalendar feed with one weekly on-call shift of one person.
 import type { StandIn } from "../system/stand-in.ts";
 import type { CalendarSettings } from "./calendar.ts";
 

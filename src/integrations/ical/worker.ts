@@ -1,10 +1,10 @@
-// The thread that reads a calendar: whatever its text does to the parser, the main loop goes on.
+// The worker thread that parses an iCalendar text, so that bad input can't block the main thread.
 import { parentPort, workerData } from "node:worker_threads";
 import { occurrencesIn, type Wanted } from "./events.ts";
 
 const { text, wanted } = workerData as { readonly text: string; readonly wanted: Wanted };
 
-/** The parser's own words may quote the text, which is nobody's business here. */
+/** Hides the parser's error messages, because they may quote the calendar. */
 function read(): unknown {
   try {
     return { kind: "read", occurrences: occurrencesIn(text, wanted) };

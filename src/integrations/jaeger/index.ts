@@ -1,2 +1,2 @@
-// Jaeger, which `traces` asks.
+// Exports the Jaeger integration, a source for `traces`.
 export { system as jaeger } from "./system.ts";

@@ -1,4 +1,4 @@
-// A Jaeger with the sample shop's traces.
+// A fake Jaeger with the sample shop's traces.
 import { resourceSpansOf } from "../system/sample-otlp.ts";
 import { sampleServices, tracesLike } from "../system/sample-traces.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";

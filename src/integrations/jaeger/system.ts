@@ -1,4 +1,5 @@
-// Jaeger as the bot knows it, from version 2 on. Source: jaegertracing.io/docs/latest/architecture/apis, “api_v3”.
+// Defines Jaeger, from version 2 on, as a trace source: settings and API client.
+// Source: jaegertracing.io/docs/latest/architecture/apis, “api_v3”.
 
 import * as s from "../../core/config/settings.ts";
 import { at, isJsonObject, listAt } from "../../core/json/json.ts";
@@ -64,7 +65,7 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
     "query.start_time_max": new Date(untilMs).toISOString(),
     "query.num_traces": String(most),
     ...(leastMs === 0 ? {} : { "query.duration_min": `${Math.floor(leastMs * 1_000)}us` }),
-    // Versions before 2.19 pass over them: the answer may hold others.
+    // Versions before 2.19 ignore attributes, so the answer may hold other traces.
     ...(Object.keys(attributes).length === 0 ? {} : { "query.attributes": JSON.stringify(attributes) }),
   };
 }

@@ -1,4 +1,4 @@
-// Jira Cloud and Jira Data Center, in which follow-ups become issues.
+// Defines Jira Cloud and Jira Data Center as trackers for incident follow-ups.
 
 import type { TrackerSettings } from "../../core/config/tracker.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";

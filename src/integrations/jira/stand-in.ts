@@ -1,4 +1,4 @@
-// One Jira project with a required field of its own, and a search that can lag.
+// A fake Jira project with a required custom field, and a search that can lag.
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { keepTicket, noTickets, type TrackerStandIn } from "../system/sample-tickets.ts";
 import type { StandInAnswer, StandInCall } from "../system/stand-in.ts";

@@ -1,4 +1,5 @@
-// Jira's issues. Source: developer.atlassian.com, REST API 3 of Cloud and REST API 2 of Data Center.
+// Creates, finds and checks Jira issues.
+// Source: developer.atlassian.com, REST API 3 of Cloud and REST API 2 of Data Center.
 
 import type { TrackerSettings } from "../../core/config/tracker.ts";
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";

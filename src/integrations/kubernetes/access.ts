@@ -1,4 +1,4 @@
-// May somebody do something in the cluster? Asked of the cluster itself.
+// Asks the cluster, through access reviews, whether the bot or a person may perform an operation.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
@@ -15,8 +15,9 @@ import type { Impersonation, Who } from "./impersonate.ts";
 const root = "/apis/authorization.k8s.io/v1";
 
 /**
- * SelfSubjectAccessReview for the bot, SubjectAccessReview for a person: the bot asks, and `system:authenticated`, which
- * impersonation adds by itself, is named here. A preview: the server decides again at the call itself.
+ * Sends a SelfSubjectAccessReview for the bot, or a SubjectAccessReview for a person. The bot sends both, so it names
+ * `system:authenticated`, which impersonation adds by itself. This is a preview: the server decides again at the real
+ * call.
  */
 export async function canI(api: Api, who: Who, access: Access): Promise<Allowed | Refusal> {
   if (isRefusal(who)) return who;
@@ -50,7 +51,7 @@ function subjectOf({ user, uid, groups, extra }: Impersonation): Readonly<Record
   };
 }
 
-/** Every right that the call takes, one review each; the first that is lacking is named with the server's reason. */
+/** Reviews each permission that the call needs. The refusal names the first missing one, with the server's reason. */
 export async function mayWrite(api: Api, call: Call): Promise<Refusal | null> {
   const { who } = api;
   if (who === null || isRefusal(who)) return who;

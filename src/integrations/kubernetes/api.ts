@@ -1,4 +1,4 @@
-// Calls of the API that answer with JSON: one place turns statuses into refusals.
+// A JSON client for the Kubernetes API that calls as one identity and turns error statuses into refusals.
 import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
@@ -6,16 +6,16 @@ import { type Impersonation, impersonationHeaders, type Who } from "./impersonat
 import { refusalOf, unreachable } from "./refusals.ts";
 import type { Ask, ClusterHttp, NoAnswer, Stream } from "./request.ts";
 
-/** Deadlines and waits, in ms; tests hand in shorter ones. */
+/** Timeouts and delays, in ms. Tests pass shorter ones. */
 export interface Timing {
   /** A read must be answered within this. */
   readonly callMs: number;
-  /** A watch that says nothing for this long is taken for dead: servers send a bookmark a minute. */
+  /** A watch that is silent for this long counts as dead: servers send a bookmark every minute. */
   readonly silentMs: number;
   /** The first wait after a failure; doubled up to `maxBackOffMs`. */
   readonly backOffMs: number;
   readonly maxBackOffMs: number;
-  /** Discovery is kept for this long. */
+  /** How long discovery results are cached. */
   readonly discoveryMs: number;
 }
 
@@ -29,7 +29,7 @@ export const usualTiming: Timing = {
 
 export type Http = Pick<ClusterHttp, "send" | "open">;
 
-/** The calls of one caller; `asking` gives the same for another. */
+/** Makes calls as one identity. `asking` returns a client for another. */
 export class Api {
   readonly cluster: string;
   readonly timing: Timing;
@@ -47,17 +47,17 @@ export class Api {
     return new Api(this.cluster, this.#http, this.timing, who);
   }
 
-  /** The same caller, whose calls take another way. */
+  /** Returns a client for the same identity, with its HTTP layer wrapped by `way`. */
   through(way: (http: Http) => Http): Api {
     return new Api(this.cluster, way(this.#http), this.timing, this.who);
   }
 
-  /** An answer of any status; nothing is sent for a caller who has no name here. */
+  /** Returns a response of any status. Sends nothing if the caller has no identity in this cluster. */
   async send(ask: Ask): Promise<Answer | NoAnswer | Refusal> {
     return isRefusal(this.who) ? this.who : await this.#http.send(this.#named(this.who, ask));
   }
 
-  /** As `send`, the body as it arrives. */
+  /** Like `send`, but streams the body. */
   async open(ask: Ask): Promise<Stream | NoAnswer | Refusal> {
     return isRefusal(this.who) ? this.who : await this.#http.open(this.#named(this.who, ask));
   }

@@ -1,4 +1,4 @@
-// One row for each GitOps app, kept current by a watch that starts when somebody first asks.
+// Caches one row for each GitOps app, kept current by a watch that starts on first use.
 
 import type { RandomBytes } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";

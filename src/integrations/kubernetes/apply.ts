@@ -1,4 +1,5 @@
-// A server-side apply as kubectl makes it: fields that client-side appliers declared are taken over, and go with the manifest.
+// Makes server-side apply behave as in kubectl, by taking over the fields of earlier client-side applies.
+// Those fields are then removed when the manifest omits them.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
@@ -18,15 +19,17 @@ export function isApplied(call: Call): boolean {
   return call.contentType === "application/apply-patch+yaml" && call.query.fieldManager === applyManager;
 }
 
-/** Whether all that stands in the way is an apply of this bot from when it had another name: that is taken over, too. */
+/**
+ * Whether all conflicts are with this bot's own applies under its other field manager name. Those are taken over too.
+ */
 export function isOwnConflict(answer: Answer): boolean {
   const conflicts = fieldConflicts(answer);
   return conflicts.length > 0 && conflicts.every(({ says }) => says === `conflict with "${fieldManager}"`);
 }
 
 /**
- * What the object will be once earlier appliers' fields are taken over. `applied` is the dry run without that; the second dry
- * run gives the server's defaults to what goes.
+ * Previews the object after the fields of earlier appliers are taken over. `applied` is the dry run without the
+ * takeover. A second dry run fills in the server's defaults for the removed fields.
  */
 export async function previewTakenOver(api: Api, call: Call, applied: KubeObject): Promise<KubeObject | Refusal> {
   const wanted = withoutEarlier(applied);
@@ -50,8 +53,9 @@ export async function previewTakenOver(api: Api, call: Call, applied: KubeObject
 export type TakenOver = { readonly fresh: KubeObject | null } | { readonly ended: WriteOutcome };
 
 /**
- * Right before the approved call: the fields change hands, and nothing else of the object does. A process that ends here leaves
- * the object as it was, and the next apply finds it taken over. Answers the object with its new version, or how the write ended.
+ * Transfers field ownership just before the approved call, and changes nothing else. If the process dies here, the
+ * object is unchanged and the next apply finds the fields taken over. Returns the object with its new version, or the
+ * write's outcome.
  */
 export async function takeOver(api: Api, call: Call, options: WriteOptions): Promise<TakenOver> {
   const { fresh } = options;
@@ -68,7 +72,7 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
     deadlineMs: options.deadlineMs,
   });
   if (isRefusal(answer)) return { ended: { kind: "refused", refusal: answer } };
-  // Whether it landed or not: the approved call was not sent, and what changed hands is for the next apply to find.
+  // Whether or not the patch arrived, the approved call was not sent. The next apply sees any takeover.
   if (answer.kind === "no-answer") return { ended: { kind: "refused", refusal: unreachable(api.cluster, answer) } };
   if (answer.status === 409 || answer.status === 404)
     return { ended: { kind: "stale", says: statusSentence(answer, call.path) } };
@@ -80,19 +84,19 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
   return { fresh: isJsonObject(answer.body) ? withVersionOf(fresh, answer.body) : fresh };
 }
 
-/** Only the version: what others wrote in between is not ours, and values of a Secret stay what they were replaced by. */
+/** Copies only the version: other writers' changes are not ours, and a Secret's values must stay masked. */
 function withVersionOf(object: KubeObject, written: JsonObject): KubeObject {
   const { resourceVersion = "" } = mapAt(written, "metadata");
   return { ...object, metadata: { ...mapAt(object, "metadata"), resourceVersion } };
 }
 
-/** Controllers write in between, and a few times at the most. */
+/** Controllers may write in between, but only a few times. */
 const tries = 4;
 
 /**
- * The API server writes the manifest as it was sent into the last-applied annotation, with the versions that guarded it and the
- * mark of the request. They are taken out again, or kubectl's next apply would send them: of a custom resource the server refuses
- * that. Whatever goes wrong here, the change itself is written.
+ * Removes the version guards and the request id from the last-applied annotation, where the API server copies them.
+ * Otherwise kubectl's next apply would send them, which the server rejects for custom resources. A failure here does
+ * not undo the change.
  */
 export async function mendAnnotation(
   api: Api,
@@ -132,7 +136,7 @@ function withAnnotation({ apiVersion = "", kind = "", metadata }: KubeObject, ap
   };
 }
 
-/** null for what is no manifest: a webhook may have put other words there. */
+/** Returns null if the text is not a manifest: a webhook may have replaced it. */
 function asManifest(sent: string): string | null {
   const manifest = parsed(sent, jsonLimits.cluster);
   if (!isJsonObject(manifest)) return null;

@@ -1,4 +1,4 @@
-// How long to wait after a failure: doubling, with jitter, so that many bots do not return at once.
+// Computes exponential back-off with jitter, so that many bots do not retry at the same moment.
 import type { RandomBytes } from "../../core/ids.ts";
 import type { Timing } from "./api.ts";
 

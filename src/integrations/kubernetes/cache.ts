@@ -1,4 +1,4 @@
-// Workloads, pods and nodes of one cluster, kept by watches and answered without waiting.
+// Caches the workloads, pods and nodes of one cluster from watches, and answers overviews from memory.
 import type { ClusterName } from "../../core/ids.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../core/kube/kube.ts";
@@ -43,7 +43,7 @@ export class WorkloadCache {
   #whole: Whole | null = null;
   #nodeCounts: Overview["nodes"] = null;
   #names: readonly string[] | null = null;
-  /** Answers of this second, until anything is heard. */
+  /** Overviews computed in this second. Any news from the server clears them. */
   readonly #answered = new Map<string, Overview>();
   #answeredIn = 0;
 
@@ -57,7 +57,7 @@ export class WorkloadCache {
     return this.#sources.length > 0 && this.#sources.every((source) => source.warm);
   }
 
-  /** Whether everything was listed, and as of when all of it was heard of; live watches are as of now. Cheap. */
+  /** Whether everything was listed, and up to when all of it is current. Live watches count as current. Cheap. */
   freshness(): CacheFreshness {
     const heardAt = this.#sources.map((source) => {
       if (!source.live) return source.heardAt;
@@ -66,7 +66,7 @@ export class WorkloadCache {
     return { isWarm: this.isWarm, asOf: this.isWarm ? Math.min(...heardAt) : null };
   }
 
-  /** Told every few seconds: while the server does not answer, nothing that is kept is live. */
+  /** Called every few seconds. While the server does not answer, no cached data counts as live. */
   answers(isAnswering: boolean): void {
     if (isAnswering) this.#answeredAt = this.#now();
     if (isAnswering !== this.#isAnswering) this.#answered.clear();
@@ -116,8 +116,9 @@ export class WorkloadCache {
   }
 
   /**
-   * null until every collection was listed; with a sight, only what it lets see. The very same object within a second, unless the server was heard since: whoever
-   * renders it may keep what was rendered.
+   * Returns null until every collection was listed. With a `sight`, includes only what it allows.
+   * Returns the same object within a second, unless the server sent news, so callers may cache what they render from
+   * it.
    */
   overview(scope: OverviewScope, sight: Sight | null = null): Overview | null {
     if (!this.isWarm) return null;
@@ -178,7 +179,7 @@ export class WorkloadCache {
 
   #answer(workloads: readonly WorkloadRow[], pods: PodCounts, troubles: readonly Trouble[]): Overview {
     const broken = this.#sources.filter((source) => !source.live).map((source) => source.heardAt);
-    // Broken: as old as the part that is longest unheard. Live: as fresh as the last word.
+    // With a broken watch, the data is as old as the oldest broken one. Otherwise it is as fresh as the last response.
     const lastWord = Math.max(this.#answeredAt, ...this.#sources.map((source) => source.heardAt));
     const withRollouts = [...this.#namespaces.values()].filter((rows) => rows.hasRolloutPods).map(({ name }) => name);
     return {

@@ -1,11 +1,13 @@
-// What a certificate says to everybody it is shown to.
+// Reads the public fields of a TLS certificate (DNS names, validity) from a Secret.
 import { X509Certificate } from "node:crypto";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { PublicCertificate } from "../../core/ports/clusters.ts";
 
 const longestChain = 10;
 
-/** From `tls.crt` as a Secret has it, where the server's own certificate comes first. null where that is none. */
+/**
+ * Takes a Secret's `tls.crt`, in which the server's certificate comes first. Returns null if that is not a certificate.
+ */
 export function certificateIn(base64: string): PublicCertificate | null {
   const bytes = Buffer.from(base64, "base64");
   const blocks = bytes

@@ -1,4 +1,4 @@
-// One cluster: the port's methods over its API, discovery and caches.
+// Implements the Cluster port for one cluster, on top of its API, discovery and caches.
 
 import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
@@ -40,14 +40,14 @@ import { preview, write } from "./write.ts";
 
 export interface ClusterParts {
   readonly info: ClusterInfo;
-  /** As the bot. */
+  /** Calls as the bot. */
   readonly api: Api;
   readonly clock: Clock;
   readonly random: RandomBytes;
   readonly log: Log;
-  /** What a client that is handed a token needs besides. */
+  /** The connection details that a client needs besides its token. */
   readonly endpoint: Endpoint;
-  /** Secret values leave as HMACs under this. */
+  /** The key of the HMACs that replace Secret values. */
   readonly secretTagKey: Uint8Array;
   readonly searchPath?: string | undefined;
   readonly impersonation: ImpersonationConfig | null;
@@ -55,7 +55,7 @@ export interface ClusterParts {
 
 export interface OpenCluster {
   readonly apps: AppCache;
-  /** The cluster as this caller sees it; what is shared is the bot's. */
+  /** The cluster as this caller sees it. The shared caches are filled as the bot. */
   as(caller: Caller): Cluster;
   readonly cache: WorkloadCache;
   readonly recent: RecentChanges;
@@ -92,13 +92,13 @@ export function openCluster(parts: ClusterParts): OpenCluster {
   return { as: (caller) => seenBy(shared, caller), apps, cache, recent, expiries, discovery };
 }
 
-/** What is read for showing never carries the role: what an approval adds is for the call that was approved. */
+/** Reads for display never use the approved role: that role is only for the approved call. */
 function seenBy(shared: Shared, caller: Caller): Cluster {
   const { parts, discovery, identity } = shared;
   const { api, clock, info } = parts;
   const whoOf = (one: Caller): Who => whoIs(info.name, parts.impersonation, one);
   const actor = whoOf(caller);
-  // Whose change is refused learns why at the first look, not by what they can't see for the same reason.
+  // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
   const reader = api.asking(isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }));
   const writer = api.asking(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
@@ -181,7 +181,7 @@ function seenBy(shared: Shared, caller: Caller): Cluster {
   };
 }
 
-/** Nodes come from the watch caches, for who may list them. */
+/** Serves nodes from the watch cache to callers who may list them. */
 function sharedReads(shared: Shared, reader: Api, readsOf: (api: Api) => Cluster["shared"]): Cluster["shared"] {
   const { who } = reader;
   if (isRefusal(who)) return readsOf(reader);
@@ -205,7 +205,7 @@ const isWhole = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
 
 type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "lookOver" | "changes">;
 
-/** The bot sees all that it keeps; a person what a review of the last half minute lets them list. */
+/** The bot sees the whole cache. A person sees what an access review of the last 30 s lets them list. */
 function fromCaches(shared: Shared, reader: Api): FromCaches {
   const { parts, cache, expiries, discovery, namespaces } = shared;
   const { name } = parts.info;

@@ -1,4 +1,4 @@
-// All configured clusters, opened: their connections, their caches, and when they are warm.
+// Opens all configured clusters, starts the watches that fill their caches, and reports when these are warm.
 
 import type { ClusterConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
@@ -31,14 +31,14 @@ export interface ClustersOptions {
   /** The PATH on which `helm` is looked for. */
   readonly searchPath?: string | undefined;
   readonly timing?: Partial<Timing>;
-  /** Absent: what is seen to change is forgotten at the end. */
+  /** Stores recent changes across restarts. Without it they are lost at shutdown. */
   readonly keptChanges?: KeptChanges;
 }
 
 export interface OpenClusters extends Clusters {
   /** Begins to fill the caches; returns at once. A cluster that cannot be reached is tried again for ever. */
   start(): void;
-  /** How fresh what is kept of each cluster is. Cheap: nothing is asked. */
+  /** How fresh each cluster's cache is. Cheap: it makes no call. */
   caches(): ReadonlyMap<string, CacheFreshness>;
   /** Resolves when every cluster's cache is warm, or when closed. */
   whenWarm(): Promise<void>;
@@ -50,7 +50,7 @@ interface Opened extends OpenCluster {
   readonly connection: Connection;
   readonly parts: ClusterParts;
   readonly keptChanges: KeptChanges | null;
-  /** The kinds whose ends `status` warns of. */
+  /** The kinds whose expiry `status` warns of. */
   readonly expiring: readonly string[];
 }
 
@@ -153,7 +153,7 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
   await Promise.all([...reflections, ...expiries, pulse, warm.promise.then(() => followChanges(opened, signal))]);
 }
 
-/** Once the caches are warm, so that nobody waits longer for these. */
+/** Starts once the caches are warm, so that these watches do not delay the start. */
 async function followChanges({ parts, recent, cache, keptChanges }: Opened, signal: AbortSignal): Promise<void> {
   const changes = { ...parts, recent, cache };
   const settings = (["ConfigMap", "Secret"] as const).map((kind) => {
@@ -163,7 +163,7 @@ async function followChanges({ parts, recent, cache, keptChanges }: Opened, sign
   await Promise.all([...settings, keptChanges === null ? null : keepChanges(changes, keptChanges, signal)]);
 }
 
-/** One collection, for two who keep different things of it. */
+/** Feeds one collection to two sinks. */
 function both(first: Sink, second: Sink): Sink {
   const each = (tell: (sink: Sink) => void) => () => [first, second].forEach(tell);
   return {

@@ -1,4 +1,4 @@
-// How one cluster is reached: server, credentials and one shared dispatcher, from a kubeconfig context or the pod's account.
+// Builds the connection to one cluster from a kubeconfig context or the pod's service account.
 
 import type { RequestOptions } from "node:https";
 import { dirname, resolve } from "node:path";
@@ -22,7 +22,7 @@ export interface Connection {
   readonly origin: string;
   /** Path before `/api`, as proxies such as Rancher's need; "" for most. */
   readonly prefix: string;
-  /** The same address for a client elsewhere. */
+  /** The address for clients outside the bot. */
   readonly endpoint: Endpoint;
   /** One for all calls: client-node would open a TLS connection for each. */
   readonly dispatcher: Dispatcher;
@@ -52,7 +52,7 @@ export async function connect(
   const url = new URL(cluster.server);
   refuseForeignHttp(url);
   const isPlain = url.protocol === "http:";
-  // client-node lets plain HTTP pass only so; that it is this very machine was just checked.
+  // client-node allows plain HTTP only with this flag. The check above has made sure that the host is loopback.
   if (isPlain) config.clusters = config.clusters.map((one) => ({ ...one, skipTLSVerify: true }));
   const dispatcher = await dispatcherOf(config, isPlain);
   return {
@@ -78,7 +78,7 @@ function load(access: ClusterConfig["access"]): KubeConfig {
       throw new Error(`the kubeconfig has no context ${access.context}`);
     config.setCurrentContext(access.context);
   }
-  // Without a user client-node would leave the cluster's authority out as well.
+  // Without a user, client-node would also omit the cluster's certificate authority.
   if (config.getCurrentUser() === null && config.getCurrentCluster() !== null) {
     config.users = [...config.users, { name: nobody }];
     config.contexts = config.contexts.map((one) =>
@@ -103,8 +103,9 @@ function withoutQuotes(file: string, read: () => void): void {
 const nobody = "nobody of the kubeconfig";
 
 /**
- * `tokenFile` as kubectl has it, read again as it is rotated, and before `token` (client-go, rest.Config): client-node knows the
- * key by another name alone, and would call as nobody. All ways of loading lead through these two.
+ * Supports `tokenFile` as kubectl does: it is read again on rotation, and wins over `token` (client-go, rest.Config).
+ * client-node knows the key only under another name, and would call anonymously. All ways of loading use these two
+ * methods.
  */
 class AsKubectl extends KubeConfig {
   override loadFromFile(file: string, options?: Parameters<KubeConfig["loadFromFile"]>[1]): void {
@@ -147,7 +148,7 @@ function refuseForeignProvider(provider: unknown): void {
   );
 }
 
-/** For clients elsewhere: in a pod the API server has an address that is known to pods alone. */
+/** The endpoint for outside clients. In a pod, the API server's address is reachable only from pods. */
 function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"]): Endpoint {
   const authority = authorityOf(cluster);
   if (publicServer !== undefined) {

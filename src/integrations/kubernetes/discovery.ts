@@ -1,4 +1,4 @@
-// Which kinds a cluster serves, and which of them a word means.
+// Discovers and caches the kinds that a cluster serves, and resolves a typed name to a kind.
 
 import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, type Kind } from "../../core/kube/kube.ts";
@@ -27,10 +27,10 @@ export class Discovery {
     this.#clock = clock;
   }
 
-  /** All kinds, of each group the preferred version first; asked for at most once at a time. */
+  /** All kinds, each group's preferred version first. Concurrent callers share one request. */
   async kinds(maxAgeMs = this.#api.timing.discoveryMs): Promise<readonly Kind[] | Refusal> {
     const ageMs = this.#known === null ? -1 : this.#clock.now() - this.#known.at;
-    // Negative, too, after the clock was put back: what is kept counts as old then.
+    // The age is negative after the clock was put back. The cache counts as expired then.
     if (this.#known !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#known.kinds;
     this.#asking ??= this.#look().finally(() => {
       this.#asking = null;
@@ -64,7 +64,7 @@ export class Discovery {
     return refuse("no-such-kind", `Cluster ${this.#api.cluster} does not serve ${kind} of ${apiVersion}.`, hint);
   }
 
-  /** Looks again, fresh, when the word is unknown: a definition may just have been created. */
+  /** Refreshes the cache if nothing matches: a CustomResourceDefinition may just have been created. */
   async #found(
     among: (kinds: readonly Kind[]) => readonly Kind[],
   ): Promise<{ readonly found: readonly Kind[]; readonly all: readonly Kind[] } | Refusal> {

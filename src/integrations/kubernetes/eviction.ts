@@ -1,14 +1,14 @@
-// What the API server answers to an eviction that may succeed later: kubectl tries these again too (kubectl pkg/drain/drain.go).
+// Recognizes the eviction failures that may succeed later, which kubectl retries too (kubectl pkg/drain/drain.go).
 import { listAt, textAt } from "../../core/json/json.ts";
 import { type Call, isEviction } from "../../core/kube/kube.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./answer.ts";
 import { statusSentence } from "./refusals.ts";
 
-/** As often as kubectl tries. */
+/** kubectl's retry interval. */
 const againMs = 5_000;
 
-/** A disruption budget allows none now, or a namespace that goes away has not reached the pod yet; null for all else. */
+/** Returns a delay if a disruption budget blocks the eviction or the pod's namespace is terminating; otherwise null. */
 export function evictionLater(call: Call, answer: Answer): { readonly afterMs: number; readonly says: string } | null {
   if (!isEviction(call)) return null;
   const causes = listAt(answer.body, "details", "causes");

@@ -1,4 +1,4 @@
-// One cluster as `doctor` looks at it: whether it answers, as which version, at what time, and what the bot may do there.
+// Inspects one cluster for `doctor`: reachability, version, clock skew and the bot's permissions.
 import type { ClusterConfig } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
@@ -11,7 +11,7 @@ import { ClusterHttp } from "./request.ts";
 
 export interface ExaminedCluster {
   readonly name: string;
-  /** null when it answers as it should. */
+  /** The problem, or null if the cluster answers normally. */
   readonly trouble: string | null;
   /** "" while unknown. */
   readonly version: string;
@@ -22,7 +22,7 @@ export interface ExaminedCluster {
   close(): Promise<void>;
 }
 
-/** Never throws: what is wrong with the kubeconfig or the way there is its `trouble`. */
+/** Never throws: a problem with the kubeconfig or the connection is returned in `trouble`. */
 export async function examineCluster(
   config: ClusterConfig,
   by: { readonly clock: Clock; readonly version: string },

@@ -1,4 +1,4 @@
-// When the watched certificates end, so that `status` can warn without a call.
+// Caches when the watched certificates expire, so that `status` can warn without calling the cluster.
 import type { ClusterName } from "../../core/ids.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
@@ -16,7 +16,7 @@ interface Kept extends Expiry {
   readonly secret: string;
 }
 
-/** Each may take a review and the policy's word. */
+/** Each one may cost an access review and a policy decision. */
 const mostOffered = 20;
 
 const accessOf = ({ object }: Expiry): Access => listing(object.kind.resource, object.namespace, object.kind.group);

@@ -1,4 +1,4 @@
-// What the API server says about single fields, in a sentence each: without the objects that it quotes, the cause first.
+// Turns the API server's field errors into one short sentence each, without the objects that it quotes.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { FieldFault } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -8,13 +8,13 @@ const mostFaults = 10;
 const maxSentence = 200;
 const maxValue = 60;
 
-/** Of validation (422) and of an apply whose fields fit no schema (500); none of anything else. */
+/** Reads validation errors (422) and the schema errors of an apply (500). Other answers give an empty list. */
 export function fieldFaults({ body }: Pick<Answer, "body">): readonly FieldFault[] {
   const causes = listAt(body, "details", "causes")
     .filter((cause) => textAt(cause, "reason") !== "FieldManagerConflict" && textAt(cause, "field") !== "")
     .map((cause) => faultOf(textAt(cause, "field"), textAt(cause, "message")));
   const found = causes.length > 0 ? causes : schemaFaults(textAt(body, "message"));
-  // What can't be changed is checked against its own rules as well, which says nothing to whoever changed it.
+  // The server also validates an immutable field against its other rules. Those errors don't help, so they are dropped.
   const fixed = found.filter(({ says }) => says === cannotChange);
   const told = found.filter((one) => fixed.every(({ field }) => one.field === field || !one.field.startsWith(field)));
   return told.slice(0, mostFaults);
@@ -44,12 +44,12 @@ function schemaFaults(message: string): readonly FieldFault[] {
   });
 }
 
-/** The value itself is not told: it may be a password that lacks its quotes. */
+/** Never shows the value: it may be a password that lacks its quotes. */
 function schemaWords(says: string): string {
   if (says === "field not declared in schema") return "is not a field of this kind";
   const [, wanted = "", got = ""] = /^expected (.*), got (.*)$/.exec(says) ?? [];
   if (wanted === "") return visible(says).slice(0, maxSentence);
-  // Go's own writing of a value that is no text.
+  // Go's notation for a value that is not a string.
   const value = /^&value\.\w+\{Value:(.*)\}$/.exec(got)?.[1] ?? got;
   const is = /^(string|number|boolean|map|list)$/.test(value)
     ? value

@@ -1,4 +1,4 @@
-// What was typed as a target, among what the cluster has: from the caches for workloads, from the server otherwise.
+// Finds the objects that match a typed target: workloads in the cache, other kinds on the server.
 
 import type { ClusterName } from "../../core/ids.ts";
 import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
@@ -15,7 +15,7 @@ const most = 50;
 /** A prefix is looked for among at most this many objects of a kind that is not cached. */
 const pageSize = 500;
 const mostPages = 10;
-/** Of who may not list a kind everywhere, each namespace is a call of its own. */
+/** A person who may not list a kind cluster-wide needs one call per namespace. */
 const mostPlaces = 30;
 const namesOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 
@@ -26,7 +26,7 @@ export interface FindParts {
   readonly name: ClusterName;
   readonly cache: WorkloadCache;
   readonly discovery: Discovery;
-  /** null for the bot, who sees all that it keeps. */
+  /** Null for the bot, which sees the whole cache. */
   readonly reviews: SubjectReviews | null;
   readonly namespaces: () => Promise<readonly string[] | Refusal>;
 }
@@ -43,7 +43,7 @@ export async function find(
   const forbidden: Refusal[] = [];
   for (const kind of kinds) {
     const some = await ofKind(parts, kind, words);
-    // A person finds among what they may list; only when that is nothing at all are they told so.
+    // A person searches the kinds that they may list, and is refused only if there are none.
     if (isRefusal(some) && some.code === "cluster-forbids" && parts.reviews !== null) forbidden.push(some);
     else if (isRefusal(some)) return some;
     else found.push(...some);
@@ -103,8 +103,8 @@ async function ofKind(parts: FindParts, kind: Kind, words: TargetWords): Promise
 }
 
 /**
- * What was made a moment ago may not have come to the caches: on their word alone nobody is told that it is not there. Where the
- * server does not answer or refuses, their word is all there is.
+ * Asks the server before reporting "not found", because a new object may not be in the cache yet. If the server refuses
+ * or does not answer, the cache's result stands.
  */
 async function madeJustNow(
   parts: FindParts,
@@ -131,7 +131,7 @@ async function madeJustNow(
   return found.flat();
 }
 
-/** The namespaces in which the caller may list the kind; null among them stands for all at once. */
+/** The namespaces in which the caller may list the kind. A null entry means all namespaces. */
 async function listable(
   { api, cache, reviews, namespaces }: FindParts,
   kind: Kind,
@@ -204,7 +204,7 @@ async function fromServer(parts: FindParts, kind: Kind, words: TargetWords): Pro
   return [...found.values()];
 }
 
-/** Hands each item on until `take` says that it is enough. */
+/** Passes each item to `take` until it returns false. */
 async function pages(
   parts: FindParts,
   path: string,

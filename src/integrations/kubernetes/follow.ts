@@ -1,4 +1,4 @@
-// Follows one object until a goal is reached, has failed, or the caller has waited long enough.
+// Watches one object until its goal, such as a finished rollout, is reached or fails, or the caller aborts.
 
 import { at, isJsonObject, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { collectionPath, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
@@ -15,7 +15,7 @@ import { statusSentence } from "./refusals.ts";
 import { retryAfterMs } from "./retry-after.ts";
 import { type WatchEnd, watchOnce } from "./watch.ts";
 
-/** What the object as it is now says about the goal; null when it must still change. */
+/** The state of the goal for the current object. `outcome` is null while the goal is pending. */
 type Judged = { readonly outcome: GoalOutcome | null; readonly progress: Progress };
 
 export interface FollowParts {
@@ -27,8 +27,9 @@ export interface FollowParts {
 }
 
 /**
- * Lists the one object, then watches it from there, again and again. The object of another uid is never followed: that is a
- * failure. Whether an object exists one look tells, for which `get` is right enough. `aborted` also when the server lets nobody look; the caller's signal is the only deadline.
+ * Lists the one object and watches it from there, in a loop. An object with another uid counts as a failure. A
+ * `present` goal starts with a read that needs only the `get` permission. Also returns `aborted` if the server forbids
+ * the read. The caller's signal is the only deadline.
  */
 export async function follow(parts: FollowParts, goal: FollowedGoal): Promise<GoalOutcome> {
   const { path, query } = firstLook(goal);
@@ -152,7 +153,7 @@ function judgeStatus(goal: Extract<FollowedGoal, { kind: "status" }>, object: Js
 function judgeEnd(ref: ObjectRef, object: JsonObject): Judged {
   const { kind, ...progress } = completionOf(ref.kind, object);
   if (kind === "running") return { outcome: null, progress };
-  // Its log is read by whoever may, and stands in no record.
+  // Points to the log without quoting it: reading it needs permission, and it must stay out of the audit log.
   const more =
     ref.kind.kind === "Job" ? `Its log: \`/ops logs ${fullName(ref)}\`` : `Details: \`/ops describe ${fullName(ref)}\``;
   const says = `${progress.says} ${more}`;

@@ -1,4 +1,5 @@
-// The objects of grants, for the reaper: listed by their label, removed by their uid; no rights to read a Secret are needed.
+// Lists the Kubernetes objects of grants by label and deletes them by uid, for the reaper.
+// It needs no permission to read Secrets.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -18,7 +19,7 @@ export interface GrantObjectsOptions {
   readonly connection: Connection;
   readonly clock: Clock;
   readonly version: string;
-  /** Where the accounts of grants by token stand: they are looked for there and nowhere else. */
+  /** The namespace of the service accounts of token grants. No other is searched for them. */
   readonly namespace: string;
 }
 
@@ -37,7 +38,7 @@ export interface FoundObject {
 interface Found {
   readonly now: number;
   readonly objects: readonly FoundObject[];
-  /** Of each list that could not be had whole, why. */
+  /** One error for each list that could not be read completely. */
   readonly failed: readonly Error[];
 }
 
@@ -56,9 +57,9 @@ export class GrantObjects {
   }
 
   /**
-   * Everything with a grant's label, and the server's time by its `Date` header (RFC 9110 section 6.6.1), which it sets itself; by
-   * this machine's clock where a proxy took the header away. A list that cannot be had whole is told beside what the others hold,
-   * so that it keeps nothing of theirs alive; throws when there is none.
+   * Returns all objects with a grant label, and the server's time from its `Date` header (RFC 9110 section 6.6.1). Uses
+   * the local clock if a proxy removed the header. A failed list is reported beside the other lists' objects, so that
+   * these still expire. Throws if all lists fail.
    */
   async list(): Promise<Found> {
     let now = Number.NEGATIVE_INFINITY;
@@ -95,10 +96,11 @@ export class GrantObjects {
     return { now, objects };
   }
 
-  /** Gone already is done; another object of that name is left alone (the uid is a precondition). */
+  /** Succeeds if the object is already gone. Another object of that name is left alone (the uid is a precondition). */
   async remove({ resource, namespace, name, uid }: FoundObject): Promise<void> {
     const root = resources.find(([one]) => one === resource)?.[1] ?? "";
-    // A token is bound to the Secret of its account's name: it ends with it, whatever becomes of the account.
+    // The token is bound to the Secret named after its account. Deleting that revokes it, whatever happens to the
+    // account.
     if (resource === "serviceaccounts" && namespace !== null)
       await this.#delete(`/api/v1/namespaces/${namespace}/secrets/${name}`, null);
     const place = namespace === null ? "" : `/namespaces/${namespace}`;

@@ -1,4 +1,4 @@
-// A call's bytes: the canonical body that was approved, plus only the declared version fields.
+// Builds the body of a write: the approved canonical body, plus the version guards and the request annotation.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Call, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";

@@ -1,4 +1,5 @@
-// The manifest of a Helm release. Helm keeps the release as JSON, gzipped and in base64 (helm pkg/storage/driver/util.go).
+// Decodes a Helm release and its manifest from the release's Secret.
+// Helm stores the release as JSON, gzipped and in base64 (helm pkg/storage/driver/util.go).
 
 import { gunzipSync } from "node:zlib";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Which cluster answers under a name: the uid of its namespace kube-system, which lives exactly as long as the cluster.
+// Identifies a cluster by the uid of its kube-system namespace, which lives exactly as long as the cluster.
 import { textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
@@ -13,7 +13,7 @@ export class Identity {
     this.#api = api;
   }
 
-  /** Asked for until it is known, then kept: a connection is made once, and goes where it went. A refusal is not kept. */
+  /** Cached once known, because the connection's target never changes. A refusal is not cached. */
   async uid(): Promise<string | Refusal> {
     if (this.#known !== null) return this.#known;
     const api = this.#api;

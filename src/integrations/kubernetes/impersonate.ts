@@ -1,4 +1,4 @@
-// Under whose name a call is made: the bot's own account, or a person through impersonation headers.
+// Maps a caller to a Kubernetes identity: the bot's own account, or a person through impersonation headers.
 import { accountCannot, isReservedName } from "../../core/account.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
@@ -9,7 +9,7 @@ import type { Caller } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { fitsAny } from "../../core/text/glob.ts";
 
-/** What a person is called in a cluster. */
+/** A person's identity in a cluster. */
 export interface Impersonation {
   readonly user: string;
   /** null: none is sent. */
@@ -26,11 +26,12 @@ type PersonCaller = Extract<Caller, { kind: "person" }>;
 export type Headers = Readonly<Record<string, string | readonly string[]>>;
 
 /**
- * The caller's name in a cluster by its mapping. Without a mapping everybody is the bot. Refuses with `not-linked` when the
- * sign-in gives no name, and with `cluster-forbids` for names that only the cluster or an approval may give: `system:masters`
- * would be above every rule, and `countersign:approved:…` past every vote. Groups that are too old are not sent: reads go
- * without them, and changes are refused with `groups-too-old`, since a group may also keep its members from something.
- * An account is itself also where there is no mapping, and is never given what an approval adds.
+ * Maps the caller to an identity in the cluster. Without a mapping, every person acts as the bot.
+ * Refuses with `not-linked` if the sign-in gives no name. Refuses with `cluster-forbids` for reserved names:
+ * `system:masters` would bypass every rule, and `countersign:approved:…` every vote.
+ * Expired groups are not sent. Reads run without them; changes are refused with `groups-too-old`, since a group may
+ * also restrict its members.
+ * An account (`runsAs`) acts as itself even without a mapping, and never gets the approved group.
  */
 export function whoIs(cluster: string, mapping: ImpersonationConfig | null, caller: Caller): Who {
   if (caller.kind === "bot") return null;
@@ -72,7 +73,7 @@ function linked(cluster: string, mapping: ImpersonationConfig, person: Linked): 
   const { link } = person;
   const name = claimOf(link, mapping.user.claim);
   if (name === "") return unnamed(cluster, mapping.user.claim, person);
-  // As the API server's own OIDC authenticator does: an address that the IdP did not verify is anybody's.
+  // Like the API server's OIDC authenticator, reject an email address that the IdP did not verify.
   if (mapping.user.claim === "email" && link.claims.email_verified === "false")
     return unnamed(cluster, "verified email", person);
   const uid = mapping.uidClaim === null ? null : claimOf(link, mapping.uidClaim);
@@ -86,7 +87,7 @@ function linked(cluster: string, mapping: ImpersonationConfig, person: Linked): 
   };
 }
 
-/** The person has groups there, and what the sign-in said of them is too old to count. */
+/** Whether the mapping uses groups and the groups from the person's sign-in have expired. */
 export function isWithoutGroups({ groups }: ImpersonationConfig, { link, isLapsed }: Person): boolean {
   return groups !== null && link !== undefined && isLapsed === true;
 }
@@ -116,7 +117,7 @@ function unnamed(cluster: string, claim: string, { name }: Person): Refusal {
   );
 }
 
-/** What a header can carry as it is: an API server would trim other ends, and sees nothing else as one name. */
+/** Values that a header carries unchanged: printable ASCII, without outer spaces that the API server would trim. */
 const safe = /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/;
 
 function badName({ user, uid, groups, extra }: Impersonation): string | null {

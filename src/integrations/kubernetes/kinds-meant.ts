@@ -1,11 +1,12 @@
-// Which kinds a word means. Several groups may each have a kind of that name: Istio's Gateway and the Gateway API's, say.
+// Finds the Kubernetes kinds that match a typed name.
+// Several groups may have a kind of that name, such as Istio's Gateway and the Gateway API's.
 
 import type { Kind } from "../../core/kube/kube.ts";
 import { isBuiltInGroup, isFigures } from "../../core/policy/built-in-groups.ts";
 
 /**
- * One kind of each group that has it, in the version that the server prefers. Kubernetes' own groups come first, and of them only
- * the first counts, since they serve the same objects twice (events, for one): so kubectl reads a word, too.
+ * Returns one kind per matching group, in the server's preferred version. Built-in groups come first, and only the
+ * first of them counts, as in kubectl: they serve the same objects twice (events, for example).
  */
 export function kindsMeant(kinds: readonly Kind[], word: string): readonly Kind[] {
   const meant = onePerGroup(kinds.filter((kind) => isMeant(kind, word.toLowerCase())));
@@ -14,7 +15,7 @@ export function kindsMeant(kinds: readonly Kind[], word: string): readonly Kind[
   return own === undefined ? others : [own, ...others];
 }
 
-/** Marks each kind whose name another group has as well, so that wherever it is named its group is said. */
+/** Marks each kind whose name also exists in another group, so that it is always shown with its group. */
 export function withNamesakes(kinds: readonly Kind[]): readonly Kind[] {
   const groups = new Map<string, Set<string>>();
   for (const kind of kinds) {

@@ -1,4 +1,4 @@
-// Lists of objects, and the same as the server's own table, as kubectl prints it.
+// Lists Kubernetes objects, either whole or as the server-side table that kubectl prints.
 
 import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, collectionPath } from "../../core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// A container's log, always with an end: so many lines, so many bytes.
+// Reads the end of a container's log, limited in lines and bytes.
 
 import { isJsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
@@ -19,7 +19,7 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
   const container = await containerOf(api, podPath, query);
   if (isRefusal(container)) return container;
   const path = `${podPath}/log`;
-  // Lines can be so long that not even the asked number of them comes in time: fewer then do, down to the newest alone.
+  // With very long lines the read may not finish in time. Retry with fewer lines, down to the newest alone.
   for (let lines = query.tailLines; ; lines = Math.ceil(lines / 10)) {
     const read = await tailOf(api, path, { ...query, container, tailLines: lines });
     if (isRefusal(read)) return read;
@@ -36,12 +36,12 @@ interface Tail {
   readonly isWhole: boolean;
 }
 
-/** What is read at most to find the newest lines. */
+/** The most that is read to find the newest lines. */
 const mostBytes = 32_000_000;
 
 /**
- * The kubelet begins with the oldest of the lines that are asked for and stops at `limitBytes`: it is not told of our limit, and the
- * end of its answer is kept (kubernetes pkg/kubelet/kuberuntime/logs).
+ * Does not send `limitBytes`, and keeps the end of the response instead: the kubelet starts with the oldest requested
+ * line and would cut off the newest (kubernetes pkg/kubelet/kuberuntime/logs).
  */
 async function tailOf(
   api: Api,
@@ -81,7 +81,7 @@ async function tailOf(
   if (seen === 0 && !isWhole)
     return unreachable(api.cluster, { kind: "no-answer", mayHaveLanded: false, says: "the log broke off" });
   const isCut = seen > limitBytes;
-  // What is cut begins within a line, or within a character.
+  // A cut text may start inside a line or a character.
   const text = bytes.subarray(isCut ? bytes.indexOf(0x0a) + 1 : 0).toString("utf8");
   const lines = text === "" ? 0 : text.replace(/\n$/, "").split("\n").length;
   return { text, more: isCut || lines >= tailLines, isWhole };

@@ -1,4 +1,4 @@
-// What the cache knows of one namespace: its pods, workloads, counts and troubles, ready to be answered.
+// Holds the cached pods, workloads, pod counts and pod problems of one namespace.
 import type { PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import { Counter, type PodRow, type Trouble, worstFirst } from "./pod-rows.ts";
 

@@ -1,4 +1,5 @@
-// The names of a cluster's namespaces, kept for two seconds: a bare word in a command is looked up among them each time.
+// Lists a cluster's namespaces and caches them for two seconds.
+// Every bare word in a command is looked up among them.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -19,10 +20,10 @@ export class Namespaces {
     this.#clock = clock;
   }
 
-  /** Sorted; asked for at most once at a time. A refusal is not kept. */
+  /** Sorted. Concurrent callers share one request. A refusal is not cached. */
   async names(): Promise<readonly string[] | Refusal> {
     const ageMs = this.#known === null ? -1 : this.#clock.now() - this.#known.at;
-    // Negative, too, after the clock was put back: what is kept counts as old then.
+    // The age is negative after the clock was put back. The cache counts as expired then.
     if (this.#known !== null && ageMs >= 0 && ageMs < maxAgeMs) return this.#known.names;
     this.#asking ??= this.#look().finally(() => {
       this.#asking = null;
@@ -46,7 +47,7 @@ export class Namespaces {
   }
 }
 
-/** Those that the subject may get: all, where it may list them, else each one that a review allows, as the server would. */
+/** Filters to the namespaces that the subject may get: all if it may list them, otherwise each that a review allows. */
 export async function gettable(
   names: readonly string[],
   reviews: SubjectReviews,
@@ -56,7 +57,7 @@ export async function gettable(
   if (isRefusal(all)) return all;
   if (all) return names;
   const answers = await Promise.all(
-    // An object that is a namespace is asked about within itself (apiserver requestinfo.go).
+    // Access to a Namespace object is checked within that namespace (apiserver requestinfo.go).
     names.map(async (name) => ({
       name,
       allowed: await reviews.allowed({ ...what, verb: "get", namespace: name, name }),

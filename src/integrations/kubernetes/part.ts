@@ -1,4 +1,4 @@
-// What of the caches somebody may see who may not list all: whole namespaces as they are kept, others kind by kind.
+// Filters the cached workloads and pods down to those that a person may list.
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Overview, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import type { NamespaceRows } from "./namespace-rows.ts";
@@ -11,7 +11,7 @@ export interface Part {
   readonly troubles: readonly Trouble[];
 }
 
-/** Takes as long as there are namespaces: of each, what is kept as a whole is taken as it is. */
+/** Runs in time linear in the number of namespaces: it reuses each namespace's cached rows and counts. */
 export function partOf(namespaces: readonly NamespaceRows[], sight: Sight): Part {
   const seen = namespaces.map((rows) => seenOf(rows, sight));
   const pods = { total: 0, ready: 0, pending: 0, failed: 0 };

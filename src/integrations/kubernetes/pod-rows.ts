@@ -1,4 +1,4 @@
-// Pods as the cache keeps them: a few words each, so that ten thousand of them are a few megabytes.
+// Reduces pods to small rows for the cache, so that ten thousand of them take a few megabytes.
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { PodCounts, TroubledPod } from "../../core/ports/clusters.ts";
 import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
@@ -17,18 +17,18 @@ export interface PodRow {
   readonly sinceSeconds: number;
   readonly rank: number;
   readonly graceSeconds: number;
-  /** Of the list that last named it. */
+  /** The number of the last list that included this pod. */
   mark: number;
 }
 
-/** One copy of words that many pods share. */
+/** Interns strings that many pods share. */
 export class Words {
   readonly #known = new Map<string, string>();
 
   one(word: string): string {
     const known = this.#known.get(word);
     if (known !== undefined) return known;
-    // Names of workloads come and go for ever; the few that are still used are found again.
+    // Workload names keep changing, so the pool is bounded. Those still in use are added again.
     if (this.#known.size > 20_000) this.#known.clear();
     this.#known.set(word, word);
     return word;
@@ -97,7 +97,7 @@ export function worstFirst(a: Trouble, b: Trouble): number {
   );
 }
 
-/** Those whose grace is over at `now`; `sinceMs` is for how long. */
+/** Returns the pods whose grace period is over at `now`. `sinceMs` is how long the problem has lasted. */
 export function troubledNow(sorted: readonly Trouble[], now: number): readonly TroubledPod[] {
   const pods: TroubledPod[] = [];
   for (const { namespace, pod } of sorted) {

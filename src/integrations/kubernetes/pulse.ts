@@ -1,13 +1,13 @@
-// Whether a cluster's server answers at all: a quiet watch looks the same whether the server is quiet or dead.
+// Pings a cluster's API server, because a quiet watch looks the same whether the server is idle or dead.
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 
-/** Often enough that nobody reads old news as today's; one small request each. */
+/** Frequent enough that stale data is not shown as current. Each ping is one small request. */
 const everyMs = 3_000;
 const withinMs = 2_000;
 
-/** Tells after each question whether there was an answer, of whatever status, until the signal aborts. */
+/** Reports after each ping whether the server answered with any status, until the signal aborts. */
 export async function feelPulse(
   { api, clock }: { readonly api: Api; readonly clock: Clock },
   answers: (isAnswering: boolean) => void,

@@ -1,4 +1,4 @@
-// Keeps a cache like the server's collection: a paged list, then a watch, for ever, whatever goes wrong.
+// Keeps a cache in sync with a Kubernetes collection: a paged list, then a watch, retried after any failure.
 
 import { isJsonObject, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
@@ -11,16 +11,16 @@ import { isExpired } from "./refusals.ts";
 import { retryAfterMs } from "./retry-after.ts";
 import { type WatchEnd, watchOnce } from "./watch.ts";
 
-/** Takes what is listed and watched; trims it at once, so that a page is garbage before the next one comes. */
+/** Receives listed and watched objects. It must trim them at once, so that a page is garbage before the next comes. */
 export interface Sink {
-  /** A new list begins: what it does not name is gone at `listed`. */
+  /** A new list begins. Objects that it does not include count as deleted at `listed`. */
   listing(): void;
   put(object: JsonObject): void;
   listed(): void;
   remove(object: JsonObject): void;
-  /** The server was heard, or the connection is known to be broken. */
+  /** True when the server sent something; false when the connection is known to be broken. */
   heard(live: boolean): void;
-  /** The bot may not list it: the `listed` that follows is none, for whom that makes a difference. */
+  /** The bot may not list the collection. The `listed` call that follows is not a real list. */
   forbidden?(): void;
 }
 
@@ -37,9 +37,9 @@ export interface ReflectorParts {
   readonly fieldSelector?: string;
   /** A custom kind can be uninstalled. That counts as forbidden. */
   readonly mayBeGone?: boolean;
-  /** What the bot may not list is then taken for empty: narrow rights must not cost everything else. */
+  /** Treats a forbidden collection as empty, so that one missing permission does not break everything else. */
   readonly mayBeForbidden?: boolean;
-  /** No more than the objects' metadata is ever asked for. */
+  /** Requests only the objects' metadata. */
   readonly isMetadataOnly?: true;
 }
 
@@ -65,7 +65,7 @@ export async function reflect(parts: ReflectorParts, signal: AbortSignal): Promi
     const isForbidden =
       end.kind === "broken" &&
       ((end.status === 403 && parts.mayBeForbidden) || (end.status === 404 && parts.mayBeGone));
-    // Until it is opened anew nothing is heard, however well it ended.
+    // However the watch ended, the cache is not live until it reopens.
     if (isForbidden) parts.sink.forbidden?.();
     if (isForbidden) parts.sink.listed();
     else parts.sink.heard(false);
@@ -132,7 +132,7 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
       parts.sink.heard(true);
     },
   });
-  // A connection that brought something, or stood for long, was a good one: the next failure waits shortly again.
+  // Reset the back-off after a connection that delivered events or lasted long.
   if (events > 0 || parts.clock.now() - openedAt >= parts.api.timing.maxBackOffMs) parts.backOff.reset();
   if (end.kind === "closed") return events > 0 ? { kind: "on", version } : { kind: "wait", version, end };
   return { kind: "wait", version: end.kind === "expired" ? null : version, end };

@@ -1,4 +1,4 @@
-// What the API server's Status answers mean to a person: code, sentence and what to do next.
+// Turns the API server's error responses into refusals with a code, a message and a hint.
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -24,8 +24,8 @@ export function statusSentence(answer: Answer, path: string): string {
 }
 
 /**
- * Who may not do what and where, as the API server's authorizer says it (apiserver pkg/endpoints/handlers/responsewriters/errors.go):
- * of names alone, whatever an admission plugin adds.
+ * Extracts the authorizer's "User … cannot …" sentence, which holds only names, and drops what admission plugins add
+ * (apiserver pkg/endpoints/handlers/responsewriters/errors.go).
  */
 function whoMayNot(message: string): string | null {
   const found =
@@ -67,7 +67,7 @@ export function refusalOf(cluster: string, answer: Answer, path: string): Refusa
         "The bot's admin must renew the token or certificate in its kubeconfig.",
       );
     case 403:
-      // The bot itself is forbidden: to act as this person, or as anybody on this resource.
+      // The bot itself lacks the permission to impersonate this person, or anybody on this resource.
       if (/ cannot impersonate/.test(says)) return notImpersonated(cluster, says);
       return refuse(
         "cluster-forbids",
@@ -84,7 +84,7 @@ export function refusalOf(cluster: string, answer: Answer, path: string): Refusa
   }
 }
 
-/** What the bot itself may not do, it may not do for those who have signed in either. */
+/** A refusal of the bot's own account. Signing in does not help against it. */
 const ofBot = (message: string, hint: string): Refusal => ({
   ...refuse("cluster-forbids", message, hint),
   byOthers: true,
@@ -103,7 +103,7 @@ function rejected(
   { path, says }: { readonly path: string; readonly says: string },
 ): Refusal {
   const isWebhook = /failed calling webhook/.test(textAt(answer.body, "message"));
-  // What is wrong with a Secret is told by its fields alone: the sentences quote values.
+  // For a Secret only the field names are shown, because the messages quote values.
   const faults = isAboutSecret(path) ? [] : fieldFaults(answer);
   const told = faults.length === 0 ? says : `${faults.map(({ field, says }) => `${field} ${says}`).join("; ")}.`;
   const hint = isWebhook

@@ -1,4 +1,4 @@
-// The one HTTP function of the adapter: deadline, credentials, user agent; an answer, or why there is none.
+// Sends HTTP requests to the Kubernetes API server, with a deadline, credentials and the user agent.
 
 import { StringDecoder } from "node:string_decoder";
 import type { Dispatcher } from "undici";
@@ -20,7 +20,7 @@ export interface Ask {
   readonly body?: string;
   readonly headers?: Headers;
   readonly requestId?: string;
-  /** Until the headers of a stream, or the whole of an answer. */
+  /** Covers the headers of a stream, or the whole of a response. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
   /** Default: `jsonLimits.cluster`, and any depth for tables and metadata. */
@@ -70,9 +70,10 @@ export class ClusterHttp {
   }
 
   /**
-   * The whole answer, whatever its status. Never throws for what the network or the server does. A GET whose connection broke is
-   * sent once more, since a server may close an idle connection just as it is used again. A server that has no room for a call asks
-   * to wait, having done nothing: what is not for a request is asked again within the deadline. Nothing else is ever sent twice.
+   * Returns the whole response, whatever its status. Never throws for network or server errors.
+   * A GET whose connection broke is sent once more, since a server may close an idle connection just as it is reused. A
+   * throttled call had no effect, and is retried within the deadline unless it has a `requestId`. Nothing else is ever
+   * sent twice.
    */
   async send(ask: Ask): Promise<Answer | NoAnswer> {
     const until = this.#clock.now() + ask.deadlineMs;
@@ -140,7 +141,7 @@ export class ClusterHttp {
       const code = codeOf(error);
       return { kind: "no-answer", mayHaveLanded: sending.begun && !beforeSending.test(code), says: code };
     } finally {
-      // A reason that is at hand: without one an error is made each time.
+      // Without a given reason, `abort` would create an Error each time.
       over.abort("over");
     }
   }
@@ -173,13 +174,14 @@ export class ClusterHttp {
 }
 
 function roomInMs({ path, requestId }: Ask, answer: Answer): number | null {
-  // Whether a change may still be made is for whoever makes it to know, after the wait.
+  // A change is not retried here: its caller must check after the wait whether it may still be made.
   return requestId === undefined ? turnedAwayMs(path, answer) : null;
 }
 
 /**
- * When the server may have room for the call that it turned away; null where it did not (kubernetes.io/docs/concepts/cluster-administration/flow-control).
- * Of an eviction 429 means that a disruption budget forbids it.
+ * Returns how long to wait after a throttled call, or null if it was not throttled
+ * (kubernetes.io/docs/concepts/cluster-administration/flow-control). For an eviction, 429 means that a disruption
+ * budget forbids it.
  */
 export function turnedAwayMs(path: string, answer: Answer): number | null {
   if (answer.status !== 429 || path.endsWith("/eviction")) return null;
@@ -207,7 +209,7 @@ export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string
 
 const longInteger = /[[:,]\s*-?\d{16}/;
 
-/** Integers that JavaScript would round, as 64-bit ids of custom resources, are texts with the server's own digits. */
+/** Parses JSON. Integers that JavaScript would round, such as 64-bit ids, become strings with the server's digits. */
 export function parsed(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
   return tryJson(text, limits, reviverFor(text));
 }

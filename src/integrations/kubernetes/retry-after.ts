@@ -1,4 +1,4 @@
-// When a server that turned a call away wants to be asked again.
+// Reads the Retry-After delay from a response of the Kubernetes API server.
 import { numberAt } from "../../core/json/json.ts";
 import type { Answer } from "./answer.ts";
 

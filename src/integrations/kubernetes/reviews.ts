@@ -1,4 +1,4 @@
-// What people may see, as the cluster's reviews said it in the last half minute.
+// Caches the results of Kubernetes access reviews for 30 seconds.
 import { digestOf } from "../../core/json/digest.ts";
 import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -6,7 +6,7 @@ import type { Allowed } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Impersonation } from "./impersonate.ts";
 
-/** Counted from when it was asked: a right that was taken away shows after this at the latest. */
+/** Counted from the request, so a revoked permission takes effect within this time. */
 const maxAgeMs = 30_000;
 /** Some 10 MB; the longest unused go first. */
 const most = 50_000;
@@ -30,7 +30,7 @@ export class Reviews {
     this.#clock = clock;
   }
 
-  /** The reviews of one subject; with other `rights` than they were asked under, they are asked anew. */
+  /** The reviews of one subject. `rights` is part of the cache key, so a new value causes new reviews. */
   of(subject: Impersonation, rights = ""): SubjectReviews {
     const id = digestOf({ ...subject, rights });
     const keyOf = (access: Access): string =>
@@ -44,7 +44,7 @@ export class Reviews {
   #known(key: string): boolean | null {
     const verdict = this.#kept.get(key);
     const ageMs = verdict === undefined ? -1 : this.#clock.now() - verdict.at;
-    // Negative, too, after the clock was put back: what is kept counts as old then.
+    // The age is negative after the clock was put back. The entry counts as expired then.
     if (verdict === undefined || ageMs < 0 || ageMs >= maxAgeMs) return null;
     this.#kept.delete(key);
     this.#kept.set(key, verdict);
@@ -61,7 +61,7 @@ export class Reviews {
     return await asking;
   }
 
-  /** A refusal is not kept. */
+  /** A refusal is not cached. */
   async #askOne(key: string, ask: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
     while (this.#running >= atOnce) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running += 1;
@@ -88,8 +88,8 @@ export class Reviews {
 }
 
 export interface SubjectReviews {
-  /** null: not known, or not any more. */
+  /** The cached result; null if there is none or it has expired. */
   known(access: Access): boolean | null;
-  /** Known, or asked for; of many who ask for the same at once, one asks the cluster. */
+  /** The cached result, or a new review. Concurrent callers share one request. */
   allowed(access: Access): Promise<boolean | Refusal>;
 }

@@ -1,4 +1,4 @@
-// Whether a person may read something right now: what reviews said counts only while the person's rules are still the same.
+// Checks a person's current read access, using cached reviews only while their RBAC rules are unchanged.
 import { digestOf } from "../../core/json/digest.ts";
 import { at, listAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
@@ -8,9 +8,9 @@ import type { Api } from "./api.ts";
 import type { Impersonation } from "./impersonate.ts";
 import type { Reviews, SubjectReviews } from "./reviews.ts";
 
-/** A question takes about as long. */
+/** About as long as one command takes. */
 const maxAgeMs = 1_000;
-/** Where no RoleBinding is, only the rules for the whole cluster are told. */
+/** In a namespace without RoleBindings, a rules review returns only the cluster-wide rules. */
 const nowhere = "countersign-nowhere";
 
 interface Known {
@@ -18,7 +18,7 @@ interface Known {
   readonly reviews: Promise<SubjectReviews | null>;
 }
 
-/** For one question of one person. */
+/** One instance serves one command of one person. */
 export class RightsNow {
   readonly #api: Api;
   readonly #who: Impersonation;
@@ -33,7 +33,7 @@ export class RightsNow {
     this.#clock = clock;
   }
 
-  /** False also where it can't be told. */
+  /** Also false if the answer can't be determined. */
   async allowed(access: Access): Promise<boolean> {
     const place = access.namespace ?? nowhere;
     const now = this.#clock.now();
@@ -44,7 +44,7 @@ export class RightsNow {
     return (await (await reviews)?.allowed(access)) === true;
   }
 
-  /** The rules decide nothing, since they name only those of RBAC: where there are others, null. */
+  /** The rules are only a cache key, and decide nothing. Returns null if they are incomplete: they cover only RBAC. */
   async #look(namespace: string): Promise<SubjectReviews | null> {
     const path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
     const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", spec: { namespace } };

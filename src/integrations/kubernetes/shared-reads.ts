@@ -1,4 +1,4 @@
-// What somebody has just read, for others who may read it too: of many who ask the same at once, one asks the cluster.
+// Shares a cluster read for one second among callers who may read it, so that only one of them calls the cluster.
 
 import type { Access } from "../../core/kube/access.ts";
 import { accessOfRead } from "../../core/kube/call-access.ts";
@@ -10,7 +10,7 @@ import type { RightsNow } from "./rights-now.ts";
 
 /** Counted from when it was asked for. */
 const maxAgeMs = 1_000;
-/** Of all that is kept together; the oldest goes first. */
+/** The limit for the whole cache. The oldest entry is dropped first. */
 const mostBytes = 64 * 2 ** 20;
 
 interface Recent {
@@ -23,10 +23,10 @@ interface Recent {
 interface Reading<T> {
   /** One for each question and type of answer. */
   readonly key: string;
-  /** What it takes to read it. */
+  /** The permissions that the read needs. */
   readonly accesses: readonly Access[];
   readonly ask: () => Promise<T>;
-  /** null for what concerns only whoever asked: a refusal, or a fault that may be over. */
+  /** Returns null for an answer that must not be shared: a refusal, or a fault that may be over. */
   readonly bytesOf: (answer: T) => number | null;
 }
 
@@ -69,13 +69,13 @@ export class SharedReads {
     };
   }
 
-  /** Whoever was told that a change is done must not be shown what was read before it. */
+  /** Clears the cache: after a change is reported as done, nobody may be shown older data. */
   forget(): void {
     this.#kept.clear();
     this.#bytes = 0;
   }
 
-  /** Who may not read it, or of whom nobody can say it, asks the cluster, and hears from there why not. */
+  /** A caller whose permission is missing or unknown calls the cluster itself, and gets the reason from there. */
   async #read<T>(rights: RightsNow | null, { key, accesses, ask, bytesOf }: Reading<T>): Promise<T> {
     const place = `${rights === null ? "bot" : "people"} ${key}`;
     const recent = this.#recent(place);
@@ -117,7 +117,7 @@ export class SharedReads {
 }
 
 export interface SharedWith {
-  /** The way of a caller's calls: a GET may be answered by what was just read. Secrets never are. */
+  /** Wraps a caller's HTTP layer so that a GET may be served from the cache. Secrets never are. */
   through(http: Http): Http;
   log(query: LogQuery, ask: () => Promise<LogText | Refusal>): Promise<LogText | Refusal>;
 }

@@ -1,4 +1,4 @@
-// How much of the shared caches a person may see: what the cluster lets them list, resource by resource and namespace by namespace.
+// Works out which cached resources and namespaces a person may see, from what the cluster lets them list.
 
 import type { Access } from "../../core/kube/access.ts";
 import type { OverviewScope } from "../../core/ports/clusters.ts";
@@ -17,7 +17,7 @@ export type CachedResource = (typeof cachedKinds)[keyof typeof cachedKinds];
 export const cachedResources: readonly CachedResource[] = Object.values(cachedKinds);
 
 export interface Sight {
-  /** The same for all who see the same. */
+  /** A cache key, equal for all people with the same visibility. */
   readonly key: string;
   readonly isAll: boolean;
   readonly isNothing: boolean;
@@ -37,7 +37,7 @@ const listed = (resource: CachedResource, namespace: string | null): Access =>
 
 type Known = (access: Access) => boolean | null;
 
-/** From what is known now, or what must be asked first. `namespaces`: all that hold anything. */
+/** Uses cached reviews, or returns the reviews that are missing. `namespaces` lists all that hold anything. */
 function sightOf(
   known: Known,
   scope: OverviewScope,
@@ -56,7 +56,7 @@ function sightOf(
   const places =
     scope.kind === "cluster" ? null : [(scope.kind === "namespace" ? scope.namespace : scope.object.namespace) ?? ""];
   for (const resource of wanted) {
-    // In one namespace, what is known of all saves asking; who may list everywhere is asked about once.
+    // For one namespace, a cached cluster-wide permission saves a review. For the cluster, one review may be enough.
     const all = places === null ? ask(listed(resource, null)) : known(listed(resource, null)) === true;
     if (all) everywhere.add(resource);
     else if (places !== null || !missing.some((one) => one.resource === resource))
@@ -82,7 +82,7 @@ function resourceOf(scope: Extract<OverviewScope, { kind: "workload" }>): Cached
   return kind in cachedKinds ? cachedKinds[kind as keyof typeof cachedKinds] : "deployments";
 }
 
-/** Without waiting; null when something must be asked first. */
+/** Uses cached reviews only. Returns null if one is missing. */
 export function sightNow(
   reviews: SubjectReviews,
   scope: OverviewScope,
@@ -92,13 +92,13 @@ export function sightNow(
   return "missing" in sight ? null : sight;
 }
 
-/** Asks what is not known: first about the whole cluster, then, where that is not allowed, about each namespace. */
+/** Requests the missing reviews: first cluster-wide, then for each namespace if that is denied. */
 export async function sight(
   reviews: SubjectReviews,
   scope: OverviewScope,
   namespaces: () => readonly string[],
 ): Promise<Sight | Refusal> {
-  // What was answered here counts until the end, however long the rest takes.
+  // These answers stay valid until the function returns, even if the cache expires them.
   const answers = new Map<string, boolean>();
   const keyOf = ({ resource, namespace }: Access): string => `${resource} ${namespace}`;
   while (true) {

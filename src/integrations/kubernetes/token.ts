@@ -1,4 +1,4 @@
-// A token of a service account that ends by itself: TokenRequest, bound to a Secret whose deletion ends it early.
+// Requests an expiring service account token (TokenRequest), bound to a Secret whose deletion revokes it.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { IssuedToken, TokenWanted } from "../../core/ports/clusters.ts";

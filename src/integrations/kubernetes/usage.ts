@@ -1,4 +1,4 @@
-// What pods and nodes use, from the metrics API.
+// Reads the CPU and memory use of pods and nodes from the metrics API.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

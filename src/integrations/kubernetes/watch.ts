@@ -1,4 +1,4 @@
-// One watch connection: events line by line until it ends, and how it ended.
+// Runs one Kubernetes watch connection, passes on its events, and reports how it ended.
 
 import { isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
@@ -28,7 +28,7 @@ export interface WatchOptions {
   readonly query: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   readonly accept?: string;
-  /** The connection stands. */
+  /** Called once the connection is open. */
   readonly opened: () => void;
   readonly event: (event: WatchEvent) => void;
 }

@@ -1,4 +1,4 @@
-// Dry runs and guarded writes: each is sent once, and what is not known to have happened is called unknown.
+// Sends dry runs and guarded writes to the cluster. A write is sent once; an uncertain outcome is `unknown`.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type Json, textAt } from "../../core/json/json.ts";
 import { type Call, isEviction, type KubeObject } from "../../core/kube/kube.ts";
@@ -12,10 +12,13 @@ import { guardedBody, objectPath } from "./guard.ts";
 import { fieldConflicts, isRejection, refusalOf, statusSentence, unreachable } from "./refusals.ts";
 import { type Ask, turnedAwayMs } from "./request.ts";
 
-/** What leaves the adapter, with Secret values replaced. */
+/** Masks the Secret values of an object before it leaves the adapter. */
 export type Shown = (object: KubeObject) => KubeObject;
 
-/** The call as server-side dry run; null where a deletion would succeed, and an eviction now or later. Changes nothing; asked again it gives the same. */
+/**
+ * Runs the call as a server-side dry run, which changes nothing and is safe to repeat. Returns null for a deletion that
+ * would succeed, and for an eviction that would succeed now or later.
+ */
 export async function preview(api: Api, call: Call, shown: Shown): Promise<KubeObject | null | Refusal> {
   const strict: Readonly<Record<string, string>> = call.method === "DELETE" ? {} : { fieldValidation: "Strict" };
   const ask: Ask = {

@@ -1,2 +1,2 @@
-// Loki, which `search` asks.
+// Exports the Loki integration, a log source for `search`.
 export { system as loki } from "./system.ts";

@@ -1,16 +1,16 @@
-// What is sought, in LogQL. Source: grafana.com/docs/loki/latest/query/log_queries.
+// Builds the LogQL query for a log search. Source: grafana.com/docs/loki/latest/query/log_queries.
 import { valuesPattern } from "../../core/config/cluster-scope.ts";
 import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
 import { levelWords } from "../system/log-search.ts";
 
-/** In quotes a text is nothing but text. */
+/** Quoted, a text cannot be read as syntax. */
 const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
-/** What people wrote stands in one pattern that means itself, in any case; the streams are chosen before it. */
+/** Typed text becomes one escaped, case-insensitive pattern, applied after the streams are selected. */
 export function queryOf({ text, level, namespace, cluster, pods }: Sought, fields: Fields): string {
   const streams = [
-    // At least one choice is needed, and what it matches may not be empty.
+    // LogQL needs at least one matcher that does not match the empty string.
     `${fields.namespace}${namespace === null ? '=~".+"' : `=${quoted(namespace)}`}`,
     ...(cluster === null ? [] : [`${cluster.label}=~${quoted(valuesPattern(cluster.values))}`]),
     ...(pods === null ? [] : [`${fields.pod}=~${quoted(pods)}`]),

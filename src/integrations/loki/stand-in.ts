@@ -1,4 +1,5 @@
-// A Loki that keeps the last hour of the sample shop's logs, as Alloy sends them. It reads so much of LogQL as the bot writes.
+// A fake Loki with the last hour of the sample shop's logs, as Alloy sends them.
+// It understands only the LogQL that the bot writes.
 import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
@@ -64,7 +65,7 @@ const labelsOf = ({ namespace, pod, level }: SampleLine): Readonly<Record<string
 const string = String.raw`"(?:[^"\\\n]|\\.)*"`;
 const matcher = String.raw`(\w+)\s*(=~|=)\s*(${string})`;
 
-/** What a line must fit, or the server's words about what it can't read. */
+/** Returns a filter for lines, or the server's parse error. */
 function readQuery(query: string): Fits | string {
   const [selector = "", inner = ""] = new RegExp(`^\\{((?:${matcher},?)+)\\}`).exec(query) ?? [];
   if (selector === "") return "parse error at line 1, col 1: syntax error: unexpected IDENTIFIER";

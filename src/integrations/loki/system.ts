@@ -1,4 +1,5 @@
-// Loki as the bot knows it. Source: grafana.com/docs/loki/latest/reference/loki-http-api.
+// Defines Loki as a log source: settings and API client.
+// Source: grafana.com/docs/loki/latest/reference/loki-http-api.
 
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -79,7 +80,7 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
       }));
       return groups === undefined ? api.unreachable("its answer is not understood") : kept(answer, groups);
     },
-    // It has those of whole streams, whatever words are sought.
+    // Loki's patterns cover whole streams and ignore the search text.
     patterns: async () => null,
   };
 }
@@ -94,7 +95,7 @@ function countOf(sample: Json): readonly [number, number] {
   return [Math.round(Number(second) * 1_000) - minuteMs + 1, Number(count)];
 }
 
-/** undefined where it is something else. */
+/** Returns undefined if the result has another type. */
 function resultOf(answer: Json, type: "streams" | "matrix"): readonly Json[] | undefined {
   return textAt(answer, "data", "resultType") === type ? listAt(answer, "data", "result") : undefined;
 }

@@ -1,4 +1,5 @@
-// The Broker port on NATS: one connection, made at the first call and again after it is lost. The client is loaded then too.
+// Implements the Broker port on NATS, with one connection that opens on first use and again after it is lost.
+// The client library is loaded on first use too.
 import { type Broker, type BrokerAddress, BrokerFailure } from "../../core/ports/broker.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import type { Session } from "./session.ts";

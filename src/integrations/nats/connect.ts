@@ -1,4 +1,4 @@
-// A connection to NATS, under the same address rules as every other outside system.
+// Connects to NATS, under the same address rules as every other outside system.
 import { lookup } from "node:dns/promises";
 import { isIP, isIPv6 } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";

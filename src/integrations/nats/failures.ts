@@ -1,4 +1,4 @@
-// What the NATS client throws, as the port's failures. Codes: nats-server's server/errors.json.
+// Maps the errors of the NATS client to `BrokerFailure`. Codes: nats-server's server/errors.json.
 import { JetStreamApiError } from "@nats-io/jetstream";
 import { BrokerFailure } from "../../core/ports/broker.ts";
 
@@ -24,7 +24,7 @@ export function failureOf(error: unknown): BrokerFailure {
   return new BrokerFailure("unanswered", `no answer (${said})`);
 }
 
-/** Also for what the client would wait for without end. */
+/** Runs `work` with a timeout, also for calls on which the client would wait forever. */
 export async function within<T>(ms: number, work: () => Promise<T>): Promise<T> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new BrokerFailure("unanswered", "no answer (timeout)")), ms);

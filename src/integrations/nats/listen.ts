@@ -1,4 +1,4 @@
-// An operator's two ears on NATS: commands from a stream, and queries on a subject.
+// Receives an operator's input from NATS: commands from a stream, and queries on a subject.
 import { AckPolicy, type JetStreamClient } from "@nats-io/jetstream";
 import { type NatsConnection, nanos } from "@nats-io/transport-node";
 
@@ -8,7 +8,7 @@ interface Listening {
   readonly signal: AbortSignal;
 }
 
-/** Of the consumer and of the queue group, which all replicas of an operator share. */
+/** The name of the consumer and of the queue group, which all replicas of an operator share. */
 const shared = "kit";
 
 export async function consume(
@@ -46,7 +46,7 @@ export async function respond(
   await untilEnded(signal, {
     end: () => requests.unsubscribe(),
     async work() {
-      // Side by side: a slow answer holds up no other. The asker's deadline covers one that fails.
+      // Answer concurrently, so that a slow answer delays no other. If one fails, the requester times out.
       for await (const request of requests)
         void answer(request.string())
           .then((text) => request.respond(text))

@@ -1,4 +1,4 @@
-// The port's calls on one connection to NATS.
+// Implements the calls of the Broker port on one NATS connection.
 import { DiscardPolicy, jetstream, RetentionPolicy } from "@nats-io/jetstream";
 import { Kvm } from "@nats-io/kv";
 import { nanos } from "@nats-io/transport-node";

@@ -1,4 +1,5 @@
-// The Broker port in memory, for the demo and the tests. test/contracts/broker.ts holds it to what NATS does.
+// An in-memory fake of the Broker port, for the demo and the tests.
+// test/contracts/broker.ts checks that it behaves like NATS.
 import { type Broker, BrokerFailure, type Entry, type StreamLimits } from "../../core/ports/broker.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 

@@ -1,4 +1,4 @@
-// Which addresses are called at all: https, or this very machine where the settings allow it.
+// Checks that an identity provider's URL is https, or loopback http where the settings allow it.
 
 const loopback: ReadonlySet<string> = new Set(["127.0.0.1", "[::1]", "localhost"]);
 

@@ -1,4 +1,4 @@
-// The one way out to a provider: checked addresses, no redirects, a limited answer, and the authority of the settings.
+// Makes all HTTP calls to an identity provider: checked URLs, no redirects, a size limit and the configured CA.
 
 import type { CustomFetch } from "openid-client";
 import { Agent, request } from "undici";
@@ -9,7 +9,7 @@ import type { ProviderSettings } from "./settings.ts";
 /** A discovery document has some 5 kB, a key set some 10; groups make ID tokens large. */
 const mostBytes = 256 * 1024;
 
-/** A call that gave nothing to look at. `says` completes "Example Corp sign-in …" and holds no word of the provider's. */
+/** A call without a usable response. `says` completes "Example Corp sign-in …" and quotes nothing from the provider. */
 export class CallError extends Error {
   readonly says: string;
 
@@ -20,7 +20,7 @@ export class CallError extends Error {
   }
 }
 
-/** For the SDK. Throws `CallError`; every call is made anew, on a connection of its own. */
+/** Returns the fetch function for the SDK. It throws `CallError`, and opens a new connection for every call. */
 export function callerOf(settings: ProviderSettings): CustomFetch {
   const { callMs, ca, allowsLoopbackHttp, isSlack } = settings;
   const connect = { timeout: callMs, ...(ca === null ? {} : { ca }) };
@@ -50,7 +50,7 @@ async function answerOf(address: string, options: Options): Promise<Response> {
   const { statusCode, headers, body } = await request(address, options);
   const refused = statusProblem(statusCode);
   if (refused !== null) {
-    // Cutting an answer off makes its stream fail, which is no news.
+    // Destroying the body makes its stream fail, which is expected.
     body.on("error", () => undefined).destroy();
     throw new CallError(refused);
   }

@@ -1,10 +1,10 @@
-// A provider's discovery document: fetched, held against the settings, kept for a while.
+// Fetches an OIDC provider's discovery document, checks it against the settings, and caches it for an hour.
 import { allowInsecureRequests, type CustomFetch, customFetch, discovery, type ServerMetadata } from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
 import { addressProblem } from "./address.ts";
 import type { Endpoints, ProviderSettings } from "./settings.ts";
 
-/** What is changed at the provider is seen after this, at the latest. */
+/** A change at the provider is noticed within this time. */
 const keptMs = 3_600_000;
 
 /** The document is there but cannot be used. `says` completes "Example Corp sign-in …". */
@@ -18,7 +18,7 @@ export class DiscoveryError extends Error {
   }
 }
 
-/** Asks once for all who ask at the same time; a failure is not kept. Rejects with what `unavailable` reads. */
+/** Concurrent callers share one request, and a failure is not cached. Rejects with what `unavailable` reads. */
 export function openDiscovery(settings: ProviderSettings, fetch: CustomFetch, clock: Clock): () => Promise<Endpoints> {
   const { endpoints } = settings;
   if (endpoints !== null) return async () => checked(endpoints, settings);
@@ -42,7 +42,7 @@ async function ask(settings: ProviderSettings, fetch: CustomFetch): Promise<Endp
   const found = await discovery(new URL(settings.issuer), settings.clientId, undefined, undefined, {
     timeout: settings.callMs / 1000,
     [customFetch]: fetch,
-    // Which plain http is let through is the caller's to say: this very machine at most.
+    // The fetch function decides which plain http is allowed: loopback at most.
     execute: settings.allowsLoopbackHttp ? [allowInsecureRequests] : [],
   });
   const metadata = found.serverMetadata();

@@ -1,4 +1,4 @@
-// What an ID token must be beyond what the SDK checks, and what is kept of it: pure.
+// Validates an ID token beyond the SDK's checks, and extracts the claims and groups to store. Pure.
 import { createHash } from "node:crypto";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { SigningAlgorithm } from "./settings.ts";

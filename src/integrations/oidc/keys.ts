@@ -1,8 +1,8 @@
-// A provider's public keys: kept for some minutes, asked for again when a token names one that is not among them.
+// Caches an OIDC provider's public keys for some minutes; a token with an unknown key causes a refresh.
 import { type Configuration, getJwksCache, setJwksCache } from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
 
-/** How long a key that the provider withdrew may still be taken. */
+/** How long a key that the provider withdrew may still be accepted. */
 export const keysKeptMs = 180_000;
 
 /**
@@ -12,9 +12,9 @@ export const keysKeptMs = 180_000;
 const saidAgeSeconds = 60;
 
 export interface Keys {
-  /** Before an exchange. */
+  /** Gives the cached keys to the SDK before a token exchange. */
   lend(configuration: Configuration): void;
-  /** After it, however it ended. */
+  /** Caches the SDK's keys after the exchange, however it ended. */
   keep(configuration: Configuration): void;
 }
 

@@ -1,4 +1,4 @@
-// A program on a person's own machine as a public OAuth client (RFC 8252): it gets tokens, refreshes and revokes them.
+// A public OAuth client for a program on a person's machine (RFC 8252): gets, refreshes and revokes tokens.
 import * as sdk from "openid-client";
 import { addressProblem } from "./address.ts";
 import { CallError, callerOf } from "./call.ts";

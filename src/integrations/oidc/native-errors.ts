@@ -1,4 +1,4 @@
-// What went wrong between a person's machine and the provider, for that person's terminal. It holds no token.
+// Turns the errors of the native OAuth client into messages for the terminal. They never hold a token.
 import { AuthorizationResponseError, ResponseBodyError } from "openid-client";
 import { CallError } from "./call.ts";
 

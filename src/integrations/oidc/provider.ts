@@ -1,4 +1,5 @@
-// An OpenID Provider behind the port: the code flow of OpenID Connect Core 1.0, section 3.1, with openid-client.
+// Implements the IdentityProvider port with openid-client, using the OpenID Connect code flow.
+// Source: OpenID Connect Core 1.0, section 3.1.
 import * as sdk from "openid-client";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -66,7 +67,7 @@ interface Exchanged {
   readonly idToken: JsonObject;
   readonly accessToken: string;
   readonly tokenType: string;
-  /** The ID token's claims, with those of the userinfo endpoint under them where it is asked. */
+  /** The ID token's claims, merged over those of the userinfo endpoint if that is called. */
   readonly claims: JsonObject;
 }
 
@@ -126,7 +127,7 @@ function authenticationFrom(
   };
 }
 
-/** Of all that would do: one sign-in may serve several rules. */
+/** All acceptable `acr` values: one sign-in may serve several rules. */
 function demandedOf({ stepUp }: SignInDemands): readonly string[] {
   return stepUp === undefined ? [] : [...stepUp.acr, ...(stepUp.otherwise ?? []).flatMap(({ acr }) => acr)];
 }

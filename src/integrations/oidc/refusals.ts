@@ -1,4 +1,4 @@
-// What went wrong at a provider, reduced to a sentence of ours: no token, no code, no word of the provider's own.
+// Turns OIDC sign-in errors into refusals that hold no token, no authorization code and none of the provider's text.
 import { AuthorizationResponseError, ResponseBodyError } from "openid-client";
 import { at, type Json } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -16,7 +16,7 @@ export function unavailable(title: string, says: string): Refusal {
   return refuse("sign-in-unavailable", `${title} ${says}.`, later);
 }
 
-/** For `begin`: whatever is wrong then, nobody can sign in there now. */
+/** For `begin`: any error there means that sign-in is unavailable. */
 export function notDiscovered(title: string, error: unknown): Refusal {
   const call = inChain(error, CallError) ?? inChain(error, DiscoveryError);
   if (call !== undefined) return unavailable(title, call.says);
@@ -26,8 +26,8 @@ export function notDiscovered(title: string, error: unknown): Refusal {
 }
 
 /**
- * For `finish`: no answer is "later", an answer that is not right is "no", also one on which the SDK stumbles. What the SDK says
- * of its own arguments (`ERR_INVALID_ARG_…`) is a fault of ours and thrown on.
+ * For `finish`: no answer means "unavailable". A wrong answer, or one that the SDK can't parse, means "refused".
+ * The SDK's errors about its own arguments (`ERR_INVALID_ARG_…`) are our fault, and are rethrown.
  */
 export function notFinished(title: string, error: unknown): Refusal {
   const call = inChain(error, CallError);
@@ -73,7 +73,7 @@ function declined(title: string, error: string): Refusal {
 
 interface Parts {
   readonly code: string;
-  /** The SDK's own constant words; looked at, never shown. */
+  /** The SDK's constant error message. It is matched, never shown. */
   readonly words: string;
   readonly claim: string;
   readonly attribute: string;
@@ -98,7 +98,7 @@ function partsOf(error: unknown): Parts {
   return parts;
 }
 
-/** The SDK's words → ours. What is not among them is named by its code. */
+/** Maps the SDK's messages to ours. Any other error is named by its code. */
 const readings: readonly (readonly [RegExp, string])[] = [
   [/provided only once|implicit and hybrid|JARM/, "sent an answer in a form that was not asked for"],
   [/"state"/, `sent an answer whose "state" is not of this sign-in`],

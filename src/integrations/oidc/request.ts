@@ -1,4 +1,4 @@
-// What the SDK is told for one visit of one browser: the provider, who we are, and what the authorization request says.
+// Builds the openid-client configuration and the authorization request for one sign-in.
 import * as sdk from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { SignInDemands, SignInSecrets } from "../../core/ports/identity-provider.ts";
@@ -13,7 +13,7 @@ interface Means {
   readonly clock: Clock;
 }
 
-/** Made for one visit: what one exchange leaves behind in it never reaches another. */
+/** Made anew for each sign-in, so that no state of one exchange reaches another. */
 export function configurationOf(settings: ProviderSettings, endpoints: Endpoints, means: Means): sdk.Configuration {
   const { issuer, clientId, clientSecret, algorithm, skewMs, callMs, allowsLoopbackHttp } = settings;
   const server: sdk.ServerMetadata = {
@@ -73,14 +73,14 @@ export async function parametersOf(settings: ProviderSettings, visit: Visit): Pr
   };
 }
 
-/** Throws for an address with a query: the SDK leaves it away in the exchange, and no provider would then find the two equal. */
+/** Throws for a URI with a query: the SDK omits it in the exchange, and the provider would see a mismatch. */
 export function redirectAddress(redirectUri: string): URL {
   const address = new URL(redirectUri);
   if (address.search !== "" || address.hash !== "") throw new Error("the redirect URI has a query or fragment");
   return address;
 }
 
-/** Throws: RFC 7636, section 4.1, wants 43 characters at least; the SDK would leave an empty verifier away without a word. */
+/** Throws for a secret under 43 characters (RFC 7636, section 4.1). The SDK would silently omit an empty verifier. */
 export function checkSecrets({ state, nonce, codeVerifier }: SignInSecrets): void {
   if ([state, nonce, codeVerifier].some((secret) => secret.length < 43))
     throw new Error("a sign-in's secrets are too short");

@@ -1,11 +1,11 @@
-// What one OpenID Provider is to us: who it is, who we are to it, and how much of what it says is kept.
+// Defines and validates the settings of one OpenID provider: issuer, client, scopes and the claims to store.
 import { addressProblem } from "./address.ts";
 
 /** Asymmetric ones only: with a shared secret our own configuration could sign for anybody. */
 export const signingAlgorithms = ["RS256", "PS256", "ES256", "EdDSA"] as const;
 export type SigningAlgorithm = (typeof signingAlgorithms)[number];
 
-/** The addresses that a discovery document gives, and what we look at of the rest. */
+/** The URLs from a discovery document, and the other fields that the bot uses. */
 export interface Endpoints {
   readonly authorization: string;
   readonly token: string;
@@ -17,7 +17,7 @@ export interface Endpoints {
   readonly clientAuthentication: readonly string[] | null;
   /** RFC 7662; absent where the provider has none. */
   readonly introspection?: string;
-  /** What the document says that agents' clients can use. */
+  /** The advertised features that agents' OAuth clients can use. */
   readonly offers?: {
     readonly pkce: boolean;
     /** Clients need no id from an admin: by RFC 7591, or by a document at their id. */
@@ -40,19 +40,19 @@ export interface ProviderSettings {
   readonly algorithm: SigningAlgorithm;
   /** The claim that lists groups; null where there is none. */
   readonly groupsClaim: string | null;
-  /** Claims that are kept, besides. */
+  /** Other claims to store. */
   readonly claims: readonly string[];
   /** Groups and claims are asked at the userinfo endpoint too: for providers that leave them out of the ID token. */
   readonly asksUserinfo: boolean;
-  /** Most that the provider's clock may differ from ours. */
+  /** The largest allowed difference between the provider's clock and ours. */
   readonly skewMs: number;
-  /** Longest wait for each call; the whole answer must be there by then. */
+  /** The timeout of each call, including the whole response. */
   readonly callMs: number;
   /** PEM of the authority that signed the provider's certificate; null for the system's. */
   readonly ca: string | null;
   /** Plain http to this very machine: for the demo. */
   readonly allowsLoopbackHttp: boolean;
-  /** Null: the discovery document says. Slack's are fixed. */
+  /** Null: read them from the discovery document. Slack's are fixed. */
   readonly endpoints: Endpoints | null;
   /** RFC 7636. Only Slack goes without. */
   readonly usesPkce: boolean;
@@ -87,7 +87,7 @@ const usual: Omit<ProviderSettings, Needed> = {
 /** More than this is a wrong clock, not a slow one. */
 const mostSkewMs = 300_000;
 
-/** Throws with the setting's name for what can never work; nothing is called. */
+/** Adds the defaults, and throws with the setting's name for an invalid value. Makes no call. */
 export function settingsOf(given: GivenSettings): ProviderSettings {
   const settings = { ...usual, ...given };
   const wrong = addressProblem(settings.issuer, settings.allowsLoopbackHttp);

@@ -1,4 +1,4 @@
-// "Sign in with Slack" as an OpenID Provider: its fixed addresses, and what it does not do.
+// The provider settings for "Sign in with Slack": fixed endpoints, and no PKCE.
 import { type GivenSettings, type ProviderSettings, settingsOf } from "./settings.ts";
 
 const slack = "https://slack.com";
@@ -6,7 +6,7 @@ const slack = "https://slack.com";
 export interface SlackSignIn {
   readonly clientId: string;
   readonly clientSecret: string;
-  /** Preselects the workspace; checked by whoever reads the answer, never by this. */
+  /** Only preselects the workspace. The caller must check the workspace in the answer. */
   readonly teamId?: string;
   /** Where the demo's Slack is, as the Slack SDK takes it: `http://127.0.0.1:3210/api/`. Null for Slack itself. */
   readonly apiUrl: string | null;

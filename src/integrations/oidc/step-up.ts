@@ -1,4 +1,4 @@
-// Was the sign-in as fresh and as strong as demanded? Pure.
+// Checks whether a sign-in is as fresh and as strong as a step-up rule demands. Pure.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import { classOf, methodsOf } from "./strength.ts";

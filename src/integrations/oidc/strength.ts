@@ -1,4 +1,4 @@
-// How a strength of sign-in is asked for, and where it stands in the ID token: providers differ in both. Pure.
+// Requests a sign-in strength (`acr`, `amr`) and reads it from the ID token; providers differ in both. Pure.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 
@@ -24,7 +24,10 @@ export function strengthParameters({ maxAgeMs, acr }: StepUp): Readonly<Record<s
   };
 }
 
-/** The one of `demanded` that the ID token shows, as the rule writes it; otherwise its `acr` as it came, null for none. */
+/**
+ * Returns the entry of `demanded` that the ID token shows, as the rule spells it; otherwise the token's own `acr`, or
+ * null.
+ */
 export function classOf({ acr, acrs }: JsonObject, demanded: readonly string[]): string | null {
   const contexts = textsOf(acrs).map((one) => one.toLowerCase());
   const shown = demanded.find((one) => one === acr || contexts.includes(one.toLowerCase()));

@@ -1,4 +1,4 @@
-// `resource apply`: a resource's manifest is checked against its operator's schema, sent, and followed to its end.
+// `resource apply`: validates a resource's manifest against its operator's schema, sends it and watches the run.
 import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { document } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// A call to NATS whose failure is a refusal that names who could not be asked.
+// Turns a failed NATS call into a refusal that names the operator or server that could not be reached.
 
 import { BrokerFailure } from "../../core/ports/broker.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

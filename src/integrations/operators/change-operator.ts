@@ -1,4 +1,4 @@
-// `operator apply` and `operator delete`: an operator enters the registry, changes there, or leaves it.
+// `operator apply` and `operator delete`: register, change or remove an operator in the registry.
 import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { document, wordOf } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// `resource create` and `resource edit`: a spec from KEY=VALUE words or from a form that the schema gives, without any YAML.
+// `resource create` and `resource edit`: build a spec from KEY=VALUE pairs or a generated form, without YAML.
 
 import { at, type JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -14,7 +14,7 @@ import { fieldsOf, formFieldOf, pairsIn, specOf } from "./schema/fields.ts";
 import { system } from "./system.ts";
 import * as words from "./words.ts";
 
-/** What a form's memo in Slack has room for. */
+/** The most fields that a form's memo in Slack can hold. */
 const mostFields = 25;
 
 const valueParams = {

@@ -1,4 +1,5 @@
-// Follows a command to its end. A stored command is not a done one, and what can't be seen is not confirmed.
+// Polls an operator until a command has finished.
+// A stored command is not a finished one, and an outcome that can't be seen is not confirmed.
 
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";

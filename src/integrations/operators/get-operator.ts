@@ -1,4 +1,4 @@
-// `operator get`: the registered operators and whether they answer; of one, its types and their fields.
+// `operator get`: lists the registered operators and whether they answer, or shows one with its types and fields.
 import { textAt } from "../../core/json/json.ts";
 import { type Message, message, type Part } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `resource get`: the resources of a workspace in the columns of dataos-ctl, or one with its spec and its run.
+// `resource get`: lists a workspace's resources in the columns of dataos-ctl, or shows one with its spec and run.
 import { type Button, type Message, message, type Part } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { maskFields } from "../../core/secrets/secret-fields.ts";

@@ -1,4 +1,4 @@
-// Operators, their resources, and the verbs of both.
+// Assembles the operators integration from the verbs for operators and for their resources.
 import type { NatsSystem } from "../system/over-nats.ts";
 import { applyResource } from "./apply-resource.ts";
 import { applyOperator, deleteOperator } from "./change-operator.ts";

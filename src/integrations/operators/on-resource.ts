@@ -1,4 +1,4 @@
-// `resource rerun`, `resource stop` and `resource delete`: commands about a resource that is there.
+// `resource rerun`, `resource stop` and `resource delete`: act on an existing resource of an operator.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";

@@ -1,4 +1,4 @@
-// What approved requests do to the registry: an operator is registered, changed or deleted, by compare-and-set.
+// Registers, changes or deletes an operator in the registry for an approved request, by compare-and-set.
 import { digestOf } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
 import type { Effect, Sent } from "../../core/ports/effects.ts";
@@ -17,7 +17,7 @@ import {
   readRegistry,
 } from "./registry.ts";
 
-/** A line of the card for each type, and one for each schema. */
+/** Flattens an operator for the card: one line for each type, and one for each schema. */
 export function linesOf(
   { types, ...operator }: Registered,
   schemas: Readonly<Record<string, JsonObject>> = {},
@@ -29,7 +29,7 @@ export function linesOf(
   };
 }
 
-/** Of a plan that `linesOf` made. */
+/** The inverse of `linesOf`. */
 function fromLines(lines: JsonObject) {
   const entries = Object.entries(lines);
   const those = (word: string) => entries.filter(([key]) => key.startsWith(word)).map(([key]) => mapAt(lines, key));
@@ -37,7 +37,7 @@ function fromLines(lines: JsonObject) {
   return { operator: operator as unknown as Registered, schemas: those("schema ") };
 }
 
-/** The order of its types means nothing. */
+/** Returns a digest of the registration that ignores the order of its types. */
 export const markOf = (operator: Registered | null): string => digestOf(operator === null ? null : linesOf(operator));
 
 const operatorIn = (lines: Json): Registered | null => (lines === null ? null : fromLines(mapAt(lines)).operator);

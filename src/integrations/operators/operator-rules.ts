@@ -1,4 +1,5 @@
-// What keeps an operator from being changed or deleted. Pure: asked at planning, and again inside the compare-and-set.
+// Checks whether an operator may be registered, changed or deleted.
+// The checks are pure: they run at planning, and again inside the compare-and-set.
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { dependentsOf, findOperator, type Registered, type Registry } from "./registry.ts";
 import { serves } from "./resources.ts";
@@ -38,7 +39,7 @@ export function whyNotRegistered(registry: Registry, next: Registered): Refusal 
   );
 }
 
-/** `listed`: those that the operator itself names. */
+/** `listed`: the resources that the operator itself reports. */
 export function whyNotDeleted(registry: Registry, name: string, listed: readonly string[] = []): Refusal | null {
   const ids = new Set([...dependentsOf(registry, name).map(([id]) => id), ...listed]);
   return hasDependents(`The operator ${name} can't be deleted`, [...ids]);

@@ -1,4 +1,4 @@
-// What all changes of a resource share, and the plan of an apply, whether it came as a manifest or from a form.
+// Builds the plans for changes to an operator's resource, including an apply from a manifest or a form.
 import { canonicalJson } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Invocation } from "../../core/records/plan.ts";
@@ -22,7 +22,9 @@ export const asVerb = (verb: string, { operator, type, state }: Found): Invocati
   args: { name: state.name, workspace: state.workspace, operator: operator.name, type: type.name },
 });
 
-/** Bound to the operator as it is registered and to the resource's last command, and not to how its run stands. */
+/**
+ * Binds the plan to the operator's registration and to the resource's last command, but not to the status of its run.
+ */
 export function onResource(found: Found, action: Action) {
   const { operator, type, state } = found;
   return {
@@ -73,7 +75,7 @@ export async function specRefusal(
   );
 }
 
-/** The resource as it is now, where this operator may have one of that name there. */
+/** Reads the resource's current state, if this operator may have one of that name in that workspace. */
 export async function placeFor(on: Connected, registry: Registry, wanted: Server & Place): Promise<Found | Refusal> {
   const { operator, type, workspace } = wanted;
   if (!serves(operator, workspace))

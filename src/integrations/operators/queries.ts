@@ -1,4 +1,4 @@
-// The two queries to an operator. Its answers are a stranger's: checked before anything is made of them.
+// Sends the `get` and `list` queries to an operator, and validates its untrusted answers.
 import { at, isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as wire from "../../operator-kit/protocol.ts";
@@ -6,7 +6,7 @@ import type { Connected } from "../system/over-nats.ts";
 import { asking, unreachable } from "./asking.ts";
 import type { Registered, ResourceType } from "./registry.ts";
 
-/** Who serves a resource. */
+/** The operator and type that serve a resource. */
 export interface Server {
   readonly operator: Registered;
   readonly type: ResourceType;
@@ -35,7 +35,7 @@ export async function askState(on: Connected, server: Server, place: wire.Place)
   return { workspace, name, status, generation, resource, run, commands, doubt };
 }
 
-/** Of one workspace, or of all. */
+/** Lists the resources of one workspace, or of all for null. */
 export async function askRows(
   on: Connected,
   server: Server,

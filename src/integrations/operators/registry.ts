@@ -1,4 +1,5 @@
-// Which operators are registered, and whose each resource is: one entry of a bucket, so that one compare-and-set guards both.
+// Stores the registered operators and which of them owns each resource, in a NATS bucket.
+// Both are in one entry, so that one compare-and-set guards both.
 import { digestOf } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -96,7 +97,7 @@ export const dependentsOf = ({ claims }: Registry, operator: string): readonly (
 
 const schemaKey = (digest: string): string => `schema.${digest.replace(":", ".")}`;
 
-/** Under its digest, so that a second write is the same and nobody's approval covers another one. */
+/** Stores a schema under its digest, so that a second write is the same and no approval covers another schema. */
 export async function keepSchema({ broker }: Connected, schema: JsonObject): Promise<void> {
   await broker.set(bucket, schemaKey(digestOf(schema)), { text: JSON.stringify({ protocol, schema }), revision: 0 });
 }

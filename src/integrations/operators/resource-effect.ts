@@ -1,4 +1,4 @@
-// What approved requests do to a resource: one command to its operator, with the effect's key as the message's id.
+// Sends one command to a resource's operator for an approved request, with the effect's key as the message id.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { BrokerFailure } from "../../core/ports/broker.ts";
 import type { Effect, EffectKey, Sent } from "../../core/ports/effects.ts";
@@ -13,7 +13,7 @@ import { askState, type Server } from "./queries.ts";
 import { changeRegistry, type Registry, readRegistry } from "./registry.ts";
 import { serverNamed } from "./resources.ts";
 
-/** A line of the card for each field of the spec. */
+/** Flattens a resource for the card: one line for each field of the spec. */
 export function linesOf({ spec, ...declared }: Declared): JsonObject {
   return { ...Object.fromEntries(Object.entries(spec).map(([key, value]) => [`spec.${key}`, value])), ...declared };
 }
@@ -63,7 +63,7 @@ export function resourceEffect(
       return refuse("plan-drifted", `The operator of ${id} changed after the approval.`, "List: `/ops operator get`");
     return { ...registry, claims: { ...registry.claims, [id]: [operator, type, key] } };
   }
-  /** Only while no later command has claimed the name. */
+  /** Restores the claim only if no later command has claimed the name. */
   const putBack = (earlier: Registry["claims"][string] | undefined) =>
     changeRegistry(on, (registry) => {
       const { [id]: now, ...others } = registry.claims;

@@ -1,4 +1,4 @@
-// Finds resources: all of a workspace, or one by its name.
+// Finds operators' resources: all in a workspace, or one by name.
 
 import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -52,7 +52,7 @@ export interface Found extends Server {
   readonly state: State;
 }
 
-/** Also one that only the registry knows: its state is then `deleted`. */
+/** Also finds a resource that only the registry knows; its status is then `deleted`. */
 export async function findResource(on: Connected, place: Place): Promise<Found | Refusal> {
   const registry = await readRegistry(on);
   if (isRefusal(registry)) return registry;

@@ -1,4 +1,4 @@
-// For the demo: the kit's sample operator on a broker in memory, registered, with three resources.
+// For the demo: runs the kit's sample operator on an in-memory broker, registered and with three resources.
 
 import { digestOf } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
@@ -44,7 +44,7 @@ interface Seed {
   readonly specs: Readonly<Record<string, JsonObject>>;
 }
 
-/** Leaves what approved requests would have left. The operator must be serving. */
+/** Creates the state that approved requests would have left. The operator must be serving. */
 export async function seed(on: Connected, { name, operator: { type, specSchema }, specs }: Seed): Promise<void> {
   const { command, query } = natsApiOf(name, type);
   const meta = { owner: "data-team", description: "", tags: [] };

@@ -1,4 +1,4 @@
-// Operators as the bot knows them: a registry in NATS JetStream, and a process for each operator that listens there.
+// Defines the operators system: a registry in NATS JetStream, and one listening process for each operator.
 import { isRefusal } from "../../core/refusal.ts";
 import { actions } from "../../operator-kit/protocol.ts";
 import { type Connected, defineNatsSystem } from "../system/over-nats.ts";

@@ -1,4 +1,4 @@
-// The words that the verbs of operators share.
+// Shared parameters and form fields of the `operator` and `resource` verbs.
 
 import type { FormField } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// Records as OpenTelemetry logs: OTLP over HTTP with JSON.
+// Exports audit records as OpenTelemetry logs, by OTLP over HTTP with JSON.
 // Source: opentelemetry.io/docs/specs/otlp/#otlphttp, opentelemetry-proto logs.proto
 
 import { at, type Json, textAt } from "../../core/json/json.ts";
@@ -14,7 +14,7 @@ export interface OtlpLogsSettings {
 
 export interface Exported {
   readonly seq: number;
-  /** null: its words were pruned before it was sent. */
+  /** Null if the record's content was pruned before it was sent. */
   readonly record: AuditRecord | null;
   readonly line: string;
 }
@@ -24,16 +24,16 @@ const maxAnswerBytes = 64_000;
 /** SeverityNumber of logs.proto. */
 const severities = { ok: [9, "INFO"], refused: [13, "WARN"], failed: [17, "ERROR"] } as const;
 
-/** What the collector did not take of a batch that it answered well. */
+/** The records that the collector rejected from a batch that it otherwise accepted. */
 export interface RejectedLogs {
   readonly count: number;
-  /** The collector's own words; "" for none. */
+  /** The collector's error message, or "". */
   readonly why: string;
 }
 
 /**
- * Resolves when the collector has answered for all of them, with what it rejected; null for nothing. That is for good: such a batch
- * must not be sent again (OTLP specification, "OTLP/HTTP Response", "Partial Success"). Throws with its status when it took nothing.
+ * Resolves to what the collector rejected, or null if it took everything. A rejection is final: the batch must not be
+ * sent again (OTLP specification, "OTLP/HTTP Response", "Partial Success"). Throws with the status if it took nothing.
  */
 export async function exportLogs(
   { url, headers, ca }: OtlpLogsSettings,
@@ -57,7 +57,7 @@ function rejectedIn(text: string): RejectedLogs | null {
   return count > 0 ? { count, why: textAt(said, "errorMessage") } : null;
 }
 
-/** An answer without a body, or with another one than JSON, says that all is well by its status. */
+/** A response without a JSON body counts as a full success. */
 function partialSuccessIn(text: string): Json | undefined {
   return at(tryJson(text), "partialSuccess");
 }
@@ -68,7 +68,7 @@ function logRecord({ seq, record, line }: Exported): object {
   const [severityNumber, severityText] = severities[record?.outcome ?? "ok"];
   const request = record?.request ?? null;
   return {
-    // Zero: unknown (logs.proto). Of a record whose words were pruned before, when it was is not known either.
+    // Zero means unknown (logs.proto). The time of a pruned record is lost with its content.
     timeUnixNano: record === null ? "0" : `${record.at}000000`,
     ...{ severityNumber, severityText, body: { stringValue: line } },
     attributes: [

@@ -1,4 +1,4 @@
-// PagerDuty, which keeps who is on call.
+// Defines the PagerDuty integration, which reads on-call schedules.
 import { defineSystem } from "../system/define.ts";
 import { examineShifts, schedules } from "../system/schedule.ts";
 import { onCalls } from "./on-calls.ts";

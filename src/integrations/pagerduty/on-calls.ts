@@ -1,6 +1,6 @@
-// A schedule that PagerDuty keeps: who is on call of it within a time.
-// Source: developer.pagerduty.com/api-reference, “List all of the on-calls” (GET /oncalls), “Get a schedule” (GET /schedules/{id}),
-// “Pagination”, “Rate limits”.
+// Reads who is on call in a time range from a PagerDuty schedule.
+// Source: developer.pagerduty.com/api-reference, “List all of the on-calls” (GET /oncalls), “Get a schedule” (GET
+// /schedules/{id}), “Pagination”, “Rate limits”.
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -14,9 +14,9 @@ export interface PagerDutySettings {
   readonly people: ReadonlyMap<string, string>;
 }
 
-/** Who is on call is asked while people wait. */
+/** Short, because people are waiting during an on-call lookup. */
 const timeoutMs = 5_000;
-/** The largest that is taken. */
+/** The largest that PagerDuty accepts. */
 const pageSize = 100;
 /** Classic pagination ends at 10,000 entries; a month of one schedule has a few dozen. */
 const pagesMost = 20;
@@ -35,14 +35,14 @@ export function onCalls(api: JsonApi, of: PagerDutySettings): ShiftSource {
   return {
     async between(from, until) {
       const escalated = await fromPolicies(settings, { from, until });
-      // Of a schedule that no escalation policy uses, /oncalls knows nothing, and says so as if nobody were on call.
+      // For a schedule that no escalation policy uses, /oncalls returns an empty list, as if nobody were on call.
       if (isRefusal(escalated) || escalated.length > 0) return escalated;
       return fromSchedule(settings, { from, until });
     },
   };
 }
 
-/** One schedule may stand in several escalation policies: its shifts then come several times, which is one shift. */
+/** A schedule in several escalation policies returns each shift several times. They count as one. */
 async function fromPolicies(settings: Asked, time: Time): Promise<readonly Shift[] | Refusal> {
   const shifts: Shift[] = [];
   for (let page = 0; page < pagesMost; page += 1) {
@@ -57,7 +57,7 @@ async function fromPolicies(settings: Asked, time: Time): Promise<readonly Shift
   return unknown(settings, "it has too many shifts");
 }
 
-/** All layers and overrides of it, as they come out in the end. */
+/** Reads the final schedule, with all layers and overrides applied. */
 async function fromSchedule(settings: Asked, time: Time): Promise<readonly Shift[] | Refusal> {
   // With `overflow` a shift has its own beginning and end, not those that were asked for.
   const path = `/schedules/${encodeURIComponent(settings.schedule)}`;

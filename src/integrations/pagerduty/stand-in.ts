@@ -1,4 +1,4 @@
-// PagerDuty's GET /oncalls and /schedules/{id}, held to their documentation: Accept header, pages, cut-off shifts.
+// A fake of PagerDuty's GET /oncalls and /schedules/{id}, with its Accept header, pagination and cut-off shifts.
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import type { PagerDutySettings } from "./on-calls.ts";
 

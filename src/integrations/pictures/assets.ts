@@ -1,4 +1,4 @@
-// What drawing needs beside its program: where npm puts it, and by its name beside the built one.
+// Locates the renderer and font that plots need: in node_modules, or next to the built program.
 import { createRequire } from "node:module";
 
 export const assets = {

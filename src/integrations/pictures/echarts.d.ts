@@ -1,4 +1,4 @@
-// The types of echarts' one-file build: those of its package.
+// Gives echarts' one-file build the types of its package.
 declare module "echarts/dist/echarts.esm.min.mjs" {
   export { init } from "echarts";
 }

@@ -1,19 +1,19 @@
-// Where the words of a plot stand, so that none covers another.
+// Shortens and places the labels of a plot, so that none covers another.
 import type { Picture } from "../../core/messages/picture.ts";
 
 export const short = (text: string, most: number): string =>
   text.length > most ? `${text.slice(0, most - 1)}…` : text;
 
-/** Names of pods and of series differ at their ends. */
+/** Cuts in the middle, because the names of pods and series differ at their ends. */
 export const shortInside = (text: string, most: number): string =>
   text.length > most ? `${text.slice(0, Math.floor(most / 2) - 1)}…${text.slice(-Math.ceil(most / 2))}` : text;
 
 export interface Placed {
   readonly atMs: number;
   readonly says: string;
-  /** 0 is next to the plot; null: there is no room for its words. */
+  /** 0 is next to the plot; null if there is no room for the label. */
   readonly row: number | null;
-  /** Which end of the words is at the line. */
+  /** Which end of the label touches the line. */
   readonly align: "left" | "right";
 }
 
@@ -21,7 +21,7 @@ const rows = [0, 1, 2];
 /** What part of the plot's width a letter takes, with some to spare. */
 const letter = 1 / 80;
 
-/** The newest get their place first. */
+/** The newest moments are placed first. */
 export function placed({ moments, fromMs, untilMs }: Picture): readonly Placed[] {
   const taken: { readonly row: number | null; readonly left: number; readonly right: number }[] = [];
   return moments

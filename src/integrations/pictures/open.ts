@@ -1,4 +1,4 @@
-// Draws plots in a thread of its own, which is there only while there is something to draw.
+// Draws plots in a worker thread, which runs only while there is something to draw.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Picture } from "../../core/messages/picture.ts";
@@ -11,7 +11,7 @@ export interface Pictures {
   close(): Promise<void>;
 }
 
-/** The thread's start takes most of a first picture; after a while without any, its memory is given back. */
+/** Starting the thread is most of a first picture's time. After this long without one, it ends to free its memory. */
 const idleMs = 60_000;
 const deadlineMs = 30_000;
 

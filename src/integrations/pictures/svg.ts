@@ -11,7 +11,7 @@ import { daysText, monthText, monthTicks, ticksOf, tickText } from "./times.ts";
 export const size = { width: 720, height: 405 } as const;
 export const fontFamily = "Inter";
 
-/** Told apart by who sees colours otherwise, too: Okabe and Ito, “Color universal design”. */
+/** A palette that colour-blind people can tell apart: Okabe and Ito, “Color universal design”. */
 const colours = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9"];
 const linesMost = colours.length;
 const nameMost = 36;

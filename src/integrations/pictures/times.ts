@@ -1,4 +1,4 @@
-// The times of a plot, by the reader's clocks: echarts knows only those of the machine and UTC.
+// Computes and labels a plot's time ticks in the reader's time zone: echarts knows only the machine's and UTC.
 import type { Picture } from "../../core/messages/picture.ts";
 import { momentIn, zonedAt } from "../../core/time/zone.ts";
 
@@ -21,7 +21,7 @@ export function ticksOf({ fromMs, untilMs, zone }: Span): readonly number[] {
   return [...new Set(ticks)].filter((ms) => ms >= fromMs && ms <= untilMs);
 }
 
-/** Midnight is called by the day that it begins. */
+/** Labels midnight with the day that begins then. */
 export function tickText(ms: number, zone: string): string {
   const clock = { hourCycle: "h23", hour: "2-digit", minute: "2-digit" } as const;
   const date = { day: "numeric", month: "short" } as const;

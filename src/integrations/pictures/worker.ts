@@ -1,4 +1,4 @@
-// The thread that draws: SVG to PNG at one and a half times its size, with the font that comes along.
+// The worker thread that renders a plot's SVG to PNG, at one and a half times its size, with the bundled font.
 import { readFileSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { initWasm, Resvg } from "@resvg/resvg-wasm";

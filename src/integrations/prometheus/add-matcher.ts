@@ -23,7 +23,7 @@ const notBare = /^\s*(?:[({]|(?:by|without)\s*\()/i;
 
 const withoutComments = (query: string): string => query.replaceAll(comments, (_all, text?: string) => text ?? "");
 
-/** `matcher`: as it stands in braces. A query that is wrong stays wrong. */
+/** `matcher` is written as it appears inside braces. An invalid query stays invalid. */
 export function addMatcher(given: string, matcher: string): string {
   const query = withoutComments(given);
   let result = "";

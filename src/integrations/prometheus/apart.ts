@@ -1,4 +1,4 @@
-// What several series have in common, and what tells one from another.
+// Finds the labels that Prometheus series share, and names each series by the labels that differ.
 import type { Series } from "./series.ts";
 
 type Label = readonly [name: string, value: string];

@@ -1,4 +1,4 @@
-// One question to a Prometheus: its answer as data, and what it says where it can't answer.
+// Calls the Prometheus HTTP API, and returns the data or turns the error into a refusal.
 import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
@@ -6,7 +6,7 @@ import type { JsonApi, JsonAsk } from "../https/json.ts";
 
 export interface Told {
   readonly data: Json;
-  /** Its own, such as a storage that did not answer. */
+  /** The server's own warnings, such as a storage that did not answer. */
   readonly warnings: readonly string[];
 }
 
@@ -29,13 +29,13 @@ export async function ask(api: JsonApi, path: string, { query, headers, signal }
   const data = answer.kind === "unknown" ? undefined : at(answer.body, "data");
   if (answer.kind === "unknown" || data === undefined || textAt(answer.body, "status") !== "success")
     return api.unreachable("its answer is not understood");
-  // VictoriaMetrics says so where a part of its storage is away.
+  // VictoriaMetrics sets this when a part of its storage is unavailable.
   const isPartial = isJsonObject(answer.body) && answer.body.isPartial === true;
   const warnings = listAt(answer.body, "warnings").map(String);
   return { data, warnings: isPartial ? [...warnings, "a part of its storage did not answer"] : warnings };
 }
 
-/** Its own words, and the place in the query that they name as line:column. */
+/** Quotes the server's error, and the part of the query that it names as line:column. */
 function wrongQuery(api: JsonApi, query: string, says = ""): Refusal {
   const why = says.replace(/^invalid parameter "query": /, "");
   const place = /^1:(\d+): /.exec(why)?.[1];

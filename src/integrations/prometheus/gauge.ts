@@ -1,4 +1,4 @@
-// A query's values at one moment, one for each series.
+// Reads a query's current values, and a workload's request and error figures, from Prometheus.
 import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";

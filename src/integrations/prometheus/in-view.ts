@@ -1,4 +1,4 @@
-// A Prometheus narrowed to a cluster: every query gets the cluster's matcher, and targets and rules of other clusters are left out.
+// Narrows a Prometheus to one cluster: adds its matcher to every query, and hides others' targets and rules.
 import { type ClusterMatcher, type ClusterView, valuesPattern } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { addMatcher, matchersOn } from "./add-matcher.ts";

@@ -1,4 +1,4 @@
-// Prometheus, and the verbs that ask it.
+// Assembles the Prometheus integration from its verbs.
 import type { AnySystem } from "../system/define.ts";
 import { metrics } from "./metrics.ts";
 import { rules } from "./rules.ts";

@@ -1,4 +1,4 @@
-// `metrics`: what a PromQL query gives, or a named one about a workload, in the few lines that a phone shows.
+// `metrics`: runs PromQL, or a named query about a workload, and shows the result in few enough lines for a phone.
 import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
@@ -18,12 +18,12 @@ const step = { usage: "DURATION", summary: "one value in each such time" };
 const usualMs = 3_600_000;
 /** Enough that a peak of a few minutes is seen in a day. */
 const samplesMost = 240;
-/** Prometheus asks its targets hardly more often. */
+/** Prometheus rarely scrapes its targets more often. */
 const stepLeastMs = 15_000;
-/** What is kept of most servers is weeks; a longer time says too little in one line. */
+/** Most servers retain only weeks, and one line says too little about a longer time. */
 const sinceMostMs = 90 * 86_400_000;
 
-/** The queries whose like can be recognised in an alerting rule. */
+/** The named queries whose equivalent can be recognised in an alerting rule. */
 const alertedOn = ["errors", "latency"];
 const rulesMostMs = 1_000;
 
@@ -100,7 +100,7 @@ async function aboutPlace(
     alertedOn.includes(typed.query) ? prometheus.rules(AbortSignal.timeout(rulesMostMs)) : [],
   ]);
   if (isRefusal(found)) return found;
-  // Without them the plot still says what was asked.
+  // The plot is still useful without limits and thresholds.
   return {
     ...{ ...found, range: shown, named, place },
     view: prometheus.view,

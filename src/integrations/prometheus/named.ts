@@ -1,4 +1,4 @@
-// The queries that have a name: what people ask of a workload or a namespace without writing PromQL.
+// Builds the named queries (errors, latency, cpu...) that people run on a workload or namespace without PromQL.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
@@ -16,9 +16,9 @@ export interface Named {
   /** "failed requests" */
   readonly says: string;
   readonly unit: Unit;
-  /** What gives the values that are not to be reached, by the same labels. */
+  /** The query for the limits of these values, by the same labels. */
   readonly limit: string | null;
-  /** What must be there for it to have an answer. */
+  /** A sentence about what the query needs to have a result. */
   readonly needs: string;
 }
 
@@ -63,7 +63,7 @@ const builtIn = [...Object.keys(ofRequests), ...Object.keys(ofContainers)];
 export const isNamed = ({ queries }: Pick<Prometheus, "queries">, name: string): boolean =>
   Object.hasOwn(queries, name) || builtIn.includes(name);
 
-/** Those of the configuration come first: an admin knows best what an error is there. */
+/** Configured queries come first: an admin knows best what counts as an error there. */
 export async function namedQuery(
   prometheus: Prometheus,
   name: string,
@@ -108,7 +108,7 @@ function noQuery({ queries }: Prometheus, name: string, place: Place): Refusal {
   );
 }
 
-/** A name alone, where no metric is called so. */
+/** Refuses a query's name without a target, if no metric has that name. */
 export function needsPlace(name: string): Refusal {
   return refuse(
     "missing-argument",

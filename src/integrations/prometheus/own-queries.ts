@@ -1,4 +1,4 @@
-// Queries that admins name in the configuration, with the place that somebody asks about put into them as text.
+// Validates the PromQL templates in the configuration, and fills in the namespace, workload and pods as strings.
 
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject } from "../../core/json/json.ts";
@@ -42,7 +42,7 @@ function wrongIn(query: string): readonly { readonly says: string; readonly came
 
 const isVariable = (name: string): name is Variable => variables.some((one) => one === name);
 
-/** Whether it is about one workload and says nothing of a whole namespace. */
+/** True if the query uses `$workload`, and so cannot run on a whole namespace. */
 export const needsWorkload = (query: string): boolean => /\$workload\b/.test(query);
 
 export function filled(query: string, { namespace, workload, pods }: Place): string {

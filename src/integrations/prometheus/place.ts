@@ -1,4 +1,4 @@
-// What a query is about: a namespace, or a workload by the names of its pods.
+// Describes the scope of a Prometheus query: a namespace, or a workload by the names of its pods.
 import type { Target } from "../../core/verbs/params.ts";
 import { podsOf } from "../../kubernetes/pod-names.ts";
 import { quoted } from "./text.ts";
@@ -10,7 +10,7 @@ export interface Place {
   readonly pods: string | null;
 }
 
-/** null for what is no part of a namespace. */
+/** Returns null for a target that is not in a namespace. */
 export function placeOf(target: Target): Place | null {
   if (target.kind === "namespace") return { namespace: target.namespace, workload: null, pods: null };
   if (target.kind !== "object" || target.object.namespace === null) return null;
@@ -21,7 +21,7 @@ export function placeOf(target: Target): Place | null {
 export const placeText = ({ namespace, workload }: Place): string =>
   workload === null ? namespace : `${namespace}/${workload}`;
 
-/** The labels of its pods' metrics, and more of them, in braces. */
+/** Builds the selector for its pods' metrics, with further matchers, in braces. */
 export function selector({ namespace, pods }: Place, ...more: readonly string[]): string {
   const own = [`namespace=${quoted(namespace)}`, ...(pods === null ? [] : [`pod=~${quoted(pods)}`])];
   return `{${[...own, ...more].join(",")}}`;

@@ -1,4 +1,4 @@
-// What a query gave over a time, as a plot beside the answer.
+// Turns the result of a range query into a plot that is attached to the answer.
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Line, Picture } from "../../core/messages/picture.ts";
 import type { Unit } from "../../core/text/value-text.ts";
@@ -9,9 +9,9 @@ export interface Plotted extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "
   readonly stepMs: number;
   readonly unit: Unit;
   readonly series: readonly Series[];
-  /** What they are not to reach, each by the same labels. */
+  /** The limits of the series, by the same labels. */
   readonly limits: readonly Series[];
-  /** From where on alerts fire. */
+  /** The values at which alerts fire. */
   readonly thresholds?: Picture["bounds"];
 }
 

@@ -6,7 +6,7 @@ import type { Rule, ScrapeTarget } from "./state.ts";
 
 export interface Answered {
   readonly series: readonly Series[];
-  /** Prometheus's own, such as a remote storage that did not answer. */
+  /** Prometheus's own warnings, such as a remote storage that did not answer. */
   readonly warnings: readonly string[];
 }
 
@@ -18,23 +18,23 @@ export interface Range {
 
 export interface Prometheus {
   readonly title: string;
-  /** The clusters that its answers are of. */
+  /** The clusters that its answers cover. */
   readonly view: ClusterView;
   /** The same server without the cluster matcher, where this port adds one. */
   readonly whole?: Prometheus;
-  /** Name → PromQL, of the configuration. */
+  /** The configured queries: name → PromQL. */
   readonly queries: Readonly<Record<string, string>>;
-  /** As of one moment: each series has one sample. `signal`: what the call shares its time with. */
+  /** An instant query: each series has one sample. `signal` is a deadline shared with other calls. */
   at(query: string, ms: number, signal?: AbortSignal): Promise<Answered | Refusal>;
   /** Each series has a sample for each step in which it had a value. */
   over(query: string, range: Range, signal?: AbortSignal): Promise<Answered | Refusal>;
-  /** Of the metrics that one of the selectors fits. */
+  /** Returns the names of the metrics that match one of the selectors. */
   names(
     selectors: readonly string[],
     range: Omit<Range, "stepMs">,
     signal?: AbortSignal,
   ): Promise<readonly string[] | Refusal>;
-  /** Those of the targets that it scrapes now. */
+  /** Returns the label's values among the targets that it scrapes now. */
   labelValues(label: string): Promise<readonly string[] | Refusal>;
   targets(): Promise<readonly ScrapeTarget[] | Refusal>;
   rules(signal?: AbortSignal): Promise<readonly Rule[] | Refusal>;

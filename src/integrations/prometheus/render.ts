@@ -1,4 +1,4 @@
-// Series as a short table: what they share stands above it once, the highest come first.
+// Renders Prometheus series as a short table, highest first, with their shared labels shown once above it.
 
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import { course } from "../../core/messages/course.ts";
@@ -105,13 +105,13 @@ function highestFirst(series: readonly Series[]): readonly Series[] {
   return ranked.sort((a, b) => b.rank - a.rank).map(({ one }) => one);
 }
 
-/** What is no number stands last. */
+/** NaN sorts last. */
 function rank({ samples }: Series): number {
   const value = samples.at(-1)?.[1] ?? Number.NaN;
   return Number.isNaN(value) ? Number.NEGATIVE_INFINITY : value;
 }
 
-/** Series of several metrics have each its own. */
+/** Series of different metrics each have their own unit. */
 const unitIn = ({ labels }: Series, unit: Unit): Unit => (unit === "" ? unitOf(labels.__name__ ?? "") : unit);
 
 function lastText(one: Series, unit: Unit): string {
@@ -127,9 +127,9 @@ function overTime(one: Series, unit: Unit): readonly string[] {
 }
 
 export interface Seen extends Answered {
-  /** null: as of now. */
+  /** null for an instant query. */
   readonly range: (Range & { readonly zone: string }) | null;
-  /** null: the query was typed. */
+  /** null if the query was typed as PromQL. */
   readonly named: Named | null;
   readonly place: Place | null;
   readonly view: ClusterView;

@@ -1,4 +1,4 @@
-// The metrics of requests that programs and meshes keep, each family with its own names and labels.
+// Builds request rate, error and latency queries for the known families of HTTP metrics, from programs and meshes.
 import { workloadInPod } from "../../kubernetes/pod-names.ts";
 import { type Place, selector } from "./place.ts";
 import { quoted } from "./text.ts";
@@ -6,16 +6,16 @@ import { quoted } from "./text.ts";
 interface Family {
   readonly counter: string;
   readonly buckets: string;
-  /** Labels of which one holds the status. */
+  /** The labels that may hold the status code. */
   readonly status: readonly string[];
   readonly isInMs?: true;
-  /** Whose requests they are, where other labels say it than those of a pod. */
+  /** Builds the selector, for a family whose labels differ from a pod's. */
   readonly where?: (place: Place, ...more: readonly string[]) => string;
   /** The label with the workload's name; absent: the pod's name has it. */
   readonly by?: string;
 }
 
-/** The first that a place has is taken. */
+/** The first family that has metrics in the scope is used. */
 const families: readonly Family[] = [
   {
     ...{ counter: "istio_requests_total", buckets: "istio_request_duration_milliseconds_bucket", isInMs: true },
@@ -50,7 +50,7 @@ function inMesh({ namespace, workload }: Place, ...more: readonly string[]): str
   return `{${[...own, ...which, ...more].join(",")}}`;
 }
 
-/** Of every family, what selects its metrics in a place. */
+/** Returns, for each family, the selector of its metrics in a scope. */
 export function requestSelectors(place: Place): readonly string[] {
   return families.map(({ counter, buckets, where = selector }) =>
     where(place, `__name__=~${quoted(`${counter}|${buckets}`)}`),
@@ -62,11 +62,11 @@ export interface RequestQueries {
   readonly rate: string;
   /** The share of them that failed. */
   readonly errors: string;
-  /** What one of twenty takes longer than, in seconds. */
+  /** The 95th percentile of response times, in seconds. */
   readonly latency: string;
 }
 
-/** `known`: the names that there are. What they don't suffice for is left out. */
+/** `known`: the metric names that exist. Queries that need other metrics are left out. */
 export function requestQueries(place: Place, known: readonly string[], window = "5m"): Partial<RequestQueries> {
   const counted = families.find(({ counter }) => known.includes(counter));
   const timed = families.find(({ buckets }) => known.includes(buckets));
@@ -82,7 +82,7 @@ function countedBy(place: Place, { counter, status, where = selector, by }: Fami
     const rate = `rate(${counter}${where(place, ...more)}[${window}])`;
     return place.workload === null ? `sum by (${by ?? "workload"}) (${withWorkload(rate, by)})` : `sum(${rate})`;
   };
-  // Where nothing failed there is no series of failures: it is none of all.
+  // Without failures there is no failure series, so the share falls back to 0.
   const failed = [...status.map((label) => sum(`${label}=~"5.."`)), `0 * ${sum()}`].join(" or ");
   return { rate: sum(), errors: `(${failed}) / (${sum()} > 0)` };
 }

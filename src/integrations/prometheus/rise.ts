@@ -1,4 +1,4 @@
-// Whether a value is clearly higher than usual now, and since when.
+// Detects whether a metric is clearly higher than usual now, and since when.
 import type { Sample } from "./series.ts";
 
 export interface Limits {
@@ -6,13 +6,13 @@ export interface Limits {
   readonly least: number;
   /** Higher values always are. */
   readonly surely: number;
-  /** Whether nothing can be said where it is not known what is usual, as of something new. */
+  /** If true, nothing is reported without a baseline, as for something new. */
   readonly asksUsual: boolean;
 }
 
 export interface Rise {
   readonly value: number;
-  /** null: longer than it was looked at. */
+  /** null if the rise began before the first sample. */
   readonly since: number | null;
 }
 
@@ -20,7 +20,7 @@ const timesUsual = 3;
 /** One value alone may be chance. */
 const leastInARow = 2;
 
-/** `fromMs`: what was before says what is usual. */
+/** The samples before `fromMs` are the baseline. */
 export function riseOf(
   samples: readonly Sample[],
   { fromMs, untilMs, stepMs }: { readonly fromMs: number; readonly untilMs: number; readonly stepMs: number },

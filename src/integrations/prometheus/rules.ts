@@ -1,4 +1,4 @@
-// `rules`: alerting and recording rules, those that fail first, then those whose alerts fire.
+// `rules`: lists Prometheus's alerting and recording rules: failing ones first, then firing ones.
 import { formatServer } from "../../core/config/cluster-scope.ts";
 import { bold, code, type Icon, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";

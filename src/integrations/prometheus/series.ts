@@ -1,4 +1,5 @@
-// Prometheus's results as series. Source: prometheus.io/docs/prometheus/latest/querying/api, “Expression query result formats”.
+// Parses Prometheus query results into series.
+// Source: prometheus.io/docs/prometheus/latest/querying/api, “Expression query result formats”.
 
 import { mapInSlices } from "../../core/async/turns.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";

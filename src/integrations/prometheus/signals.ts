@@ -1,4 +1,4 @@
-// What the people who use a workload notice, by the metrics of its requests: more of them fail than usual, or they are slow.
+// Derives diagnosis signals from a workload's metrics: more errors than usual, slow requests or CPU throttling.
 import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
@@ -18,7 +18,7 @@ interface Watched {
   readonly unit: Unit;
   readonly limits: Limits;
   readonly says: (value: string) => string;
-  /** The share of requests that it is about. */
+  /** Returns the share of requests that are affected. */
   readonly harmed: (value: number) => number;
 }
 
@@ -40,11 +40,11 @@ const latency: Watched = {
   harmed: () => 1 / 20,
 };
 
-/** For all that is asked together: a diagnosis goes on without what comes later. */
+/** The timeout for all queries together. A diagnosis continues without later answers. */
 const mostMs = 2_000;
 const stepMs = 120_000;
 
-/** Of few requests, one that fails is a large share, and says nothing. */
+/** With few requests, a single failure is a large share and means nothing. */
 const leastHarmed = 5;
 
 export const signals = (port: Prometheus): Signals => ({
@@ -55,7 +55,7 @@ export const signals = (port: Prometheus): Signals => ({
     const [place, time] = [{ ...asked, namespace }, AbortSignal.timeout(mostMs)];
     const [noticed, throttled] = await Promise.all([symptoms(port, place, time), throttling(port, place, time)]);
     if (isRefusal(noticed)) return noticed;
-    // What people notice is not given up for a query that failed beside it.
+    // Symptoms are still reported if the throttling query failed.
     if (isRefusal(throttled)) return noticed.length > 0 ? noticed : throttled;
     return [...noticed, ...throttled];
   },
@@ -67,7 +67,7 @@ async function symptoms(
   time: AbortSignal,
 ): Promise<readonly Signal[] | Refusal> {
   const place = { namespace, workload, pods };
-  // The time before says what is usual.
+  // The time before is the baseline.
   const range = { fromMs: fromMs - 2 * (untilMs - fromMs), untilMs, stepMs };
   const known = await port.names(requestSelectors(place), range, time);
   if (isRefusal(known)) return known;

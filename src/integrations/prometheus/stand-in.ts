@@ -1,4 +1,4 @@
-// A Prometheus of the sample shop, whose newest checkout fails.
+// A fake Prometheus for the sample shop, whose newest checkout release fails.
 import { RE2JSSyntaxException } from "re2js";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import { matches } from "./sample/labels.ts";
@@ -13,7 +13,7 @@ export const standIn: StandIn<{ readonly queries: Readonly<Record<string, string
   answer: answerWith(metricsOf),
 };
 
-/** Without a sample cluster, checkout broke so long before what is asked about. */
+/** Without a sample cluster, checkout broke this long before the end of the queried range. */
 const brokenMs = 22 * 60_000;
 
 type MetricsOf = typeof metricsOf;
@@ -88,7 +88,7 @@ function failed(error: string): StandInAnswer {
   return { status: 400, body: { status: "error", errorType: "bad_data", error } };
 }
 
-/** The commonest mistakes, in Prometheus's words and with its place. */
+/** Detects the most common mistakes, with Prometheus's message and position. */
 function whyWrong(query: string): string | null {
   const end = `1:${query.length + 1}: parse error:`;
   if (query.trim() === "") return "1:1: parse error: no expression found in input";

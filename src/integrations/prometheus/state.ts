@@ -1,4 +1,4 @@
-// What Prometheus says of itself: what it scrapes and what rules it evaluates.
+// Parses Prometheus's scrape targets and rules from its API.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { labelsOf } from "./series.ts";
 
@@ -17,9 +17,9 @@ export interface Rule {
   readonly group: string;
   readonly query: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** `recording`, or what an alerting rule's alerts are. */
+  /** `recording`, or the state of an alerting rule's alerts. */
   readonly state: "firing" | "pending" | "inactive" | "recording";
-  /** "" where it was evaluated. */
+  /** "" if the last evaluation succeeded. */
   readonly error: string;
 }
 

@@ -1,4 +1,5 @@
-// Prometheus as the bot knows it. Source: prometheus.io/docs/prometheus/latest/querying/api.
+// Defines the Prometheus system: its port, settings and API client.
+// Source: prometheus.io/docs/prometheus/latest/querying/api.
 import { emptyView } from "../../core/config/cluster-scope.ts";
 import * as s from "../../core/config/settings.ts";
 import type { Json } from "../../core/json/json.ts";

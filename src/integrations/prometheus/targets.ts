@@ -1,4 +1,4 @@
-// `targets`: what Prometheus scrapes, and what of it is down, the worst job first.
+// `targets`: lists Prometheus's scrape targets that are down, the worst job first.
 import { formatServer } from "../../core/config/cluster-scope.ts";
 import { bold, type Message, message, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -6,7 +6,7 @@ import { withClusterNote } from "../system/cluster-note.ts";
 import type { ScrapeTarget } from "./state.ts";
 import { system } from "./system.ts";
 
-/** Of one job: the others mostly fail alike. */
+/** The limit per job: its other targets mostly fail in the same way. */
 const ofOneMost = 3;
 
 export const targets = system.read({

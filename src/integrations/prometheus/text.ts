@@ -1,4 +1,4 @@
-// Text in PromQL: whatever it holds, it stays one string.
+// Quotes and escapes text for PromQL, so that any content stays one string.
 
 type Quote = '"' | "'";
 

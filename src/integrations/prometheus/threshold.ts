@@ -1,4 +1,4 @@
-// From where on an alert would fire for what a plot shows, where a rule says it of the same metric.
+// Finds the threshold of an alerting rule on the same metric as a plot, so that the plot can draw it.
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Place } from "./place.ts";
 import type { Rule } from "./state.ts";
@@ -6,7 +6,7 @@ import type { Rule } from "./state.ts";
 /** Labels that may say that a rule is about something else. */
 const named = /\b(?:namespace|job|service|app|container|deployment|workload|destination_workload)="([^"]*)"/g;
 
-/** `query`: what is shown. The lowest threshold, or none. */
+/** `query` is the plotted query. Returns the lowest threshold, or none. */
 export function thresholdOf(rules: readonly Rule[], query: string, { namespace, workload }: Place): Picture["bounds"] {
   const [, metric = ""] = /rate\((\w+)/.exec(query) ?? [];
   if (metric === "") return [];

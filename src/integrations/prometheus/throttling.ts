@@ -1,4 +1,4 @@
-// Containers that often wait at their CPU limit, by the kubelet's counters.
+// Detects containers that are often throttled at their CPU limit, from the kubelet's counters.
 import type { Signal, SignalPlace } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { valueText } from "../../core/text/value-text.ts";

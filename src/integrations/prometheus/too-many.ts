@@ -1,4 +1,4 @@
-// A query that gives too many values is refused with the step that would fit.
+// Refuses a range query that gives too many values, and suggests a step that would fit.
 
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -8,14 +8,14 @@ import type { Chosen } from "../system/choose.ts";
 import { isTooMuch } from "./ask.ts";
 import type { Answered, Prometheus, Range } from "./port.ts";
 
-/** Of each series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
+/** The limit per series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
 const pointsMost = 11_000;
-/** Of all series, at some 40 bytes each in the 4 MB that an answer may have. */
+/** The limit for all series, at some 40 bytes a value in the 4 MB that an answer may have. */
 const valuesMost = 100_000;
 /** The labels of a series take the room of so many values. */
 const labelsAsValues = 12;
 
-/** What was typed, but for its time and step. */
+/** The typed arguments, without time and step. */
 export interface Typed extends Chosen {
   readonly query: string;
 }

@@ -1,4 +1,4 @@
-// The unit of what a query gives, by the names of its metrics, where its functions keep it.
+// Infers the unit of a PromQL query from the names of its metrics, if its functions preserve it.
 import { type Unit, unitOf } from "../../core/text/value-text.ts";
 
 const aside = [

@@ -1,4 +1,4 @@
-// The calls to a coordinator. None of them is SQL, which would wait in the very queue that it asks about.
+// API client for a Trino or Presto coordinator. It sends no SQL, which would wait in the queue that it asks about.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import type { Sent } from "../../core/ports/effects.ts";
 import type { Load, QueryEngine } from "../../core/ports/query-engine.ts";
@@ -15,10 +15,10 @@ export type Fate =
   | { readonly kind: "failed"; readonly error: string };
 
 export interface Coordinator extends QueryEngine {
-  /** Those that are queued or running, and that the engine lets the bot's user see. */
+  /** Returns the queued and running queries that the engine lets the bot's user see. */
   active(): Promise<readonly Query[] | Refusal>;
   fateOf(id: string): Promise<Fate | Refusal>;
-  /** The query's client is told `message`. */
+  /** The query's client receives `message`. */
   kill(id: string, message: string, deadlineMs: number): Promise<Sent>;
 }
 
@@ -28,7 +28,7 @@ interface Line {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** For all calls of one question: a resize must not wait long for an engine that hangs. */
+/** The timeout for all calls of one lookup: a resize must not wait long for an engine that hangs. */
 const withinMs = 6_000;
 
 export function openCoordinator(api: JsonApi, { engine, user, workers, acceptableWaitMs }: Settings): Coordinator {
@@ -44,8 +44,8 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
 }
 
 /**
- * State by state, since the whole list also holds all that ended in the last 15 minutes. One after the other, in the order of a
- * query's life: one that moves on meanwhile is seen twice, and never missed.
+ * Lists state by state, since the whole list also holds all that ended in the last 15 minutes. It goes in lifecycle
+ * order, so a query that advances meanwhile is seen twice and never missed.
  */
 async function active({ api, dialect, headers }: Line, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
   const found = new Map<string, Query>();
@@ -68,7 +68,7 @@ async function load(line: Line, signal: AbortSignal): Promise<Load | Refusal> {
   const queries = await active(line, signal);
   if (isRefusal(queries)) return queries;
   const stats = dialect.statsPath === null ? null : await api.read(dialect.statsPath, { headers, signal });
-  // The queue is worth telling without them.
+  // The queue is worth reporting without the worker count.
   const workers = isRefusal(stats) ? -1 : numberAt(stats, -1, "activeWorkers");
   const queued = queries.filter(({ isQueued }) => isQueued);
   return {

@@ -1,11 +1,12 @@
-// Where Trino and Presto differ. Source: QueryResource.java, QueryState.java and ClusterStatsResource.java of both projects.
+// Lists the API differences between Trino and Presto.
+// Source: QueryResource.java, QueryState.java and ClusterStatsResource.java of both projects.
 
 export interface Dialect {
   readonly product: string;
   readonly userHeader: string;
   /** In the order in which a query passes them. The server answers 500 to a state that it does not know. */
   readonly queuedStates: readonly string[];
-  /** Tells the active workers. Trino has this only behind the login of its web UI. */
+  /** The path that reports the active workers. Trino has it only behind the login of its web UI. */
   readonly statsPath: string | null;
 }
 

@@ -1,4 +1,4 @@
-// What approved requests may change in a query engine: a query is killed.
+// Kills a Trino or Presto query for an approved request, and confirms that it has ended.
 import { textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectsOf, Look } from "../../core/ports/effects.ts";

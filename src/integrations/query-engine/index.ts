@@ -1,4 +1,5 @@
-// Trino and Presto: their queries. The verbs on a cluster's size are in src/commands/query-clusters/.
+// Assembles the Trino and Presto integration from its verbs for queries.
+// The verbs on a cluster's size are in src/commands/query-clusters/.
 
 import type { AnySystem } from "../system/define.ts";
 import { killQuery } from "./kill-query.ts";

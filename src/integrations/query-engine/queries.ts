@@ -1,4 +1,4 @@
-// `queries`: what runs longest and what waits longest, without the values in their text.
+// `queries`: lists the longest running and longest queued queries, without the values in their text.
 
 import { isRefusal } from "../../core/refusal.ts";
 import { flag, flagOf, readDuration, withExample } from "../../core/verbs/params.ts";

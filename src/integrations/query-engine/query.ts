@@ -1,4 +1,4 @@
-// One query, read from the coordinator's BasicQueryInfo.
+// Parses one Trino or Presto query from the coordinator's BasicQueryInfo.
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { shapeOf } from "./sql.ts";
@@ -16,7 +16,7 @@ export interface Query {
   readonly queuedMs: number;
   readonly cpuMs: number;
   readonly memoryBytes: number;
-  /** Redacted. Made on demand, since few of many are shown. */
+  /** Returns the SQL without its values. Computed on demand, since few of many are shown. */
   readonly shape: () => string;
 }
 

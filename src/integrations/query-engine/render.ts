@@ -1,4 +1,4 @@
-// Queries as people read them on a phone.
+// Renders running and queued Trino or Presto queries as a list that fits a phone.
 import { bold, code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import type { Query } from "./query.ts";
@@ -8,11 +8,11 @@ interface About {
   /** The name of its workers' workload. */
   readonly cluster: string;
   readonly instance: string;
-  /** By `--over` and `--user`. */
+  /** The number of queries that `--over` and `--user` filtered out. */
   readonly leftOut: number;
 }
 
-/** Of the running ones, and of the queued ones. */
+/** The limit for running queries, and again for queued ones. */
 const mostShown = 5;
 
 export function queriesMessage(queries: readonly Query[], about: About): Message {

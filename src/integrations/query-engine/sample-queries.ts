@@ -1,4 +1,4 @@
-// The stand-in's made-up load: twelve queries that never finish, of which each worker runs two.
+// The sample load of the fake query engine: twelve queries that never finish, of which each worker runs two.
 
 export interface Sample {
   readonly id: string;

@@ -1,4 +1,4 @@
-// What the configuration says of a coordinator beside its address.
+// The configuration schema of a Trino or Presto coordinator, apart from its address.
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// A query's text as people may see it: its shape, without its values and comments.
+// Removes values and comments from a query's SQL, so that people may see it.
 
 import { redact } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -17,6 +17,6 @@ export function shapeOf(sql: string): string {
     if (piece.startsWith("--") || piece.startsWith("/*")) return " ";
     return plainName.test(piece) ? piece : "?";
   });
-  // Before the numbers go: a token without its digits has no shape.
+  // Redacts before numbers are removed: a token without its digits matches no pattern.
   return oneLine(redact(bare).replace(number, "?") + (sql.length > mostRead ? " …" : ""), mostShown);
 }

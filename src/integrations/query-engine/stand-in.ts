@@ -1,4 +1,4 @@
-// A coordinator of Trino, as version 434 answered, or of Presto, as its sources say.
+// A fake coordinator that answers as Trino 434 did, or as Presto's sources say.
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import { runOn, type Sample, sampleQueries } from "./sample-queries.ts";
 import type { Settings } from "./settings.ts";

@@ -1,4 +1,4 @@
-// A Trino or Presto coordinator as the bot knows it.
+// Defines a Trino or Presto coordinator as an outside system.
 import { queryEngineSystem } from "../../core/ports/query-engine.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineSystem } from "../system/define.ts";

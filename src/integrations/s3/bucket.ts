@@ -1,4 +1,4 @@
-// Objects into a bucket of S3, or of what speaks like it: one PUT each, signed, over https.
+// Uploads objects to an S3 or S3-compatible bucket, each with one signed PUT over https.
 import { createHash } from "node:crypto";
 import type { Clock } from "../../core/ports/clock.ts";
 import { call } from "../https/get.ts";
@@ -7,7 +7,7 @@ import { type S3Credential, signed } from "./sign.ts";
 export interface BucketSettings {
   readonly bucket: string;
   readonly region: string;
-  /** In place of Amazon's own: the bucket is then the first part of the path. */
+  /** Replaces Amazon's endpoint. The bucket is then the first part of the path. */
   readonly endpoint: string | null;
   readonly credential: S3Credential;
   readonly ca: string | null;
@@ -17,7 +17,9 @@ export interface BucketSettings {
 const timeoutMs = 30_000;
 const maxAnswerBytes = 64_000;
 
-/** Resolves when S3 has it. Throws with the status and S3's own code, which hold nothing of the object. Twice is the same object. */
+/**
+ * Resolves when S3 has stored it; safe to repeat. Throws with the status and S3's error code, which reveal no content.
+ */
 export async function putObject(settings: BucketSettings, key: string, body: string): Promise<void> {
   const { bucket, region, endpoint, credential, ca, clock } = settings;
   const path = key.split("/").map(encodeURIComponent).join("/");

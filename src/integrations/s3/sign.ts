@@ -1,4 +1,4 @@
-// AWS Signature Version 4 for one request to S3: pure.
+// Signs one S3 request with AWS Signature Version 4. Pure.
 // Source: docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html
 import { createHash, createHmac } from "node:crypto";
 

@@ -1,4 +1,4 @@
-// Any IdP that speaks SCIM 2.0, in whose groups people are members for a time.
+// Defines the SCIM 2.0 integration, which grants temporary membership of an identity provider's groups.
 import { accessTargets } from "../system/access-target.ts";
 import { defineSystem } from "../system/define.ts";
 import { scimTarget } from "./target.ts";

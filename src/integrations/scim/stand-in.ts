@@ -1,4 +1,4 @@
-// A SCIM 2.0 service provider with users and groups, as RFC 7644 says one answers: filters, PATCH, its own media type.
+// A fake SCIM 2.0 service provider with users and groups, following RFC 7644: filters, PATCH and its media type.
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import type { ScimSettings } from "./target.ts";
 
@@ -11,7 +11,7 @@ const users = [
 ];
 
 export interface ScimState {
-  /** Behind the API's back, as its own admins would. */
+  /** Members by group. Tests change this directly, as the provider's admins would. */
   readonly members: Map<string, Set<string>>;
 }
 

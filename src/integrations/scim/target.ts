@@ -1,4 +1,4 @@
-// Groups of an IdP by SCIM 2.0 (RFC 7643, RFC 7644).
+// Adds people to an identity provider's groups and removes them, by SCIM 2.0 (RFC 7643, RFC 7644).
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
@@ -10,9 +10,9 @@ export interface ScimSettings {
   readonly name: string;
   /** The attribute by which people are found: RFC 7643, section 3.1. */
   readonly userAttribute: "id" | "externalId";
-  /** The claim of the sign-in whose value that is; `sub` is the subject. */
+  /** The sign-in claim that holds this attribute's value; `sub` is the subject. */
   readonly claim: string;
-  /** Ids of the groups that may be given. */
+  /** Ids of the groups that may be granted. */
   readonly groups: readonly string[];
 }
 
@@ -52,7 +52,7 @@ export function scimTarget(api: JsonApi, settings: ScimSettings): OpenedTarget {
 
 const pathOf = (group: string): string => `/Groups/${encodeURIComponent(group)}`;
 
-/** Who is in it by a group within it is no member of it: RFC 7643, section 4.2 lists both kinds apart. */
+/** Only direct members count, not those of nested groups (RFC 7643, section 4.2 lists the two kinds apart). */
 async function observe(api: JsonApi, member: Member, group: string): Promise<Membership | Refusal> {
   const read = await api.read(pathOf(group), { query: { attributes: "members" } });
   if (isRefusal(read)) return read;

@@ -1,4 +1,4 @@
-// Credentials in a text: which kinds, on which lines; never their values.
+// Scans a text for credentials with secretlint, and reports their kinds and lines but never their values.
 
 export interface Finding {
   /** e.g. `github`, `privatekey`, `json-web-token` */

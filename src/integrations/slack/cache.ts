@@ -1,14 +1,14 @@
-// Answers kept for a while: one question at a time for each key, a failure is never kept.
+// An expiring cache for Slack lookups. Concurrent lookups of a key share one call, and failures are not cached.
 import type { Clock } from "../../core/ports/clock.ts";
 
 export interface Cache<T> {
-  /** A kept answer younger than `maxAgeMs`, or a new one. Throws what the question throws. */
+  /** Returns a cached value younger than `maxAgeMs`, or fetches one. Throws what the fetch throws. */
   get(key: string, maxAgeMs?: number): Promise<T>;
-  /** A kept answer that is young enough, without asking. */
+  /** Returns a cached value that is young enough, or null. Never fetches. */
   peek(key: string, maxAgeMs?: number): T | null;
-  /** Keeps an answer that came along with another one. */
+  /** Caches a value that came with another response. */
   learn(key: string, value: T, askedAt: number): void;
-  /** What is kept of it and older than this is asked for anew. */
+  /** Drops the entry if it is older than `olderThanMs`. */
   forget(key: string, olderThanMs: number): void;
 }
 
@@ -27,13 +27,13 @@ export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
   function peek(key: string, youngerThanMs = maxAgeMs()): T | null {
     const found = kept.get(key);
     if (found === undefined) return null;
-    // A clock that was put back makes ages negative: how old the answer is is not known then.
+    // The age is negative after the clock was put back. The entry counts as expired then.
     const ageMs = clock.now() - found.at;
     return ageMs >= 0 && ageMs < youngerThanMs ? found.value : null;
   }
 
   async function fetchOne(key: string): Promise<T> {
-    // The age counts from when the question was asked, not from when the answer came.
+    // The age counts from the request, not from the response.
     const at = clock.now();
     const value = await ask(key);
     learn(key, value, at);

@@ -1,4 +1,4 @@
-// Channels by their names: one listing for all who ask, read as far as is needed; an id that was found once is kept.
+// Resolves Slack channel names to ids, reading one shared listing only as far as needed. Found ids are cached.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
@@ -10,7 +10,7 @@ export type ChannelNames = (name: string) => Promise<string | null>;
 
 /** As many as Slack gives at once: docs.slack.dev/reference/methods/conversations.list */
 const pageSize = 999;
-/** What was listed is believed for so long: after that somebody may have made the channel that is missing, or renamed one. */
+/** How long a listing is trusted. After that, a missing channel may have been created or renamed. */
 const listedForMs = 60_000;
 
 /** Where the bot is a member comes first: nearly every configured channel is there, among few. */
@@ -29,7 +29,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
   let listing: Listing | null = null;
   let turn: Promise<unknown> = Promise.resolve();
 
-  /** The one that is believed still, or a new one. */
+  /** The listing that is still trusted, or a new one. */
   function current(): Listing {
     const ageMs = clock.now() - (listing?.readAt ?? Number.NEGATIVE_INFINITY);
     if (listing === null || ageMs < 0 || ageMs >= listedForMs)
@@ -43,7 +43,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
       while (!listed.ids.has(name) && listed.next !== null) await readOn(api, listed, clock);
     } catch (error) {
       const failure = failureOf(error);
-      // A cursor wears out: whoever asks next begins anew.
+      // A cursor can expire, so the next caller starts a new listing.
       if (failure.kind === "refused") listing = null;
       throw error;
     }
@@ -55,7 +55,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
   return (name) => {
     const known = resolved.get(name);
     if (known !== undefined) return Promise.resolve(known);
-    // One after the other: whoever comes second finds what the first has read.
+    // Lookups run in sequence, so each reuses the pages that the last one read.
     const found = turn.then(() => find(name));
     turn = found.catch(() => undefined);
     return found;

@@ -1,4 +1,5 @@
-// Web API clients: one for what a person waits for, one for the outbox, one for looking things up, since one 429 pauses a client.
+// Creates three Slack Web API clients: for urgent replies, for the outbox and for lookups.
+// They are separate because one 429 pauses a whole client.
 import { WebClient, type WebClientOptions } from "@slack/web-api";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { isJsonObject } from "../../core/json/json.ts";
@@ -23,7 +24,7 @@ export interface Api {
   call(method: Method, args: Readonly<Record<string, unknown>>): Promise<JsonObject>;
 }
 
-/** What Slack's answers say of the token: null where it was taken, else the code with which it was refused. */
+/** Called after each response with null if Slack accepted the token, or else with the error code. */
 export type TokenHeard = (refusedWith: string | null) => void;
 
 export interface ClientSettings {

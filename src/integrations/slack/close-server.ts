@@ -1,13 +1,13 @@
-// The end of an HTTP server: what it has begun to read is answered, and nothing else holds it open.
+// Shuts down an HTTP server gracefully: requests in progress are answered, and idle connections are closed.
 import type { Server } from "node:http";
 import type { Clock } from "../../core/ports/clock.ts";
 import { within } from "./within.ts";
 
-/** Slack waits three seconds for an acknowledgement: what takes longer, nobody listens to any more. */
+/** Slack waits three seconds for an acknowledgement, so a later one is useless. */
 export const acknowledgedWithinMs = 3_000;
 const lookMs = 50;
 
-/** It takes no new connections by now. Connections that are kept open for later requests would hold it open for ever. */
+/** Call once the server accepts no new connections. Keep-alive connections would hold it open forever. */
 export async function closeServer(server: Server, clock: Clock): Promise<void> {
   const closed = new Promise<void>((resolve) => {
     if (server.listening) server.close(() => resolve());

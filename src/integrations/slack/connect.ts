@@ -1,4 +1,4 @@
-// The bot's connection to Slack: Socket Mode or HTTP, one way in for every payload, and a clean end.
+// Connects the bot to Slack by Socket Mode or HTTP, routes all payloads to one handler, and shuts down cleanly.
 
 import { Server } from "node:http";
 import { App, type Receiver } from "@slack/bolt";
@@ -43,12 +43,12 @@ export interface SlackSettings {
   readonly draw: (picture: Picture) => Promise<Uint8Array>;
 }
 
-/** Slack, reached: the token is good, and it is known who and where the bot is. */
+/** A verified Slack session: the token works, and the bot's user and workspace are known. */
 export interface Reached {
   readonly mode: Connection["mode"];
   readonly settings: SlackSettings;
   readonly clients: Clients;
-  /** Why Slack refuses the bot's token, for people; null while it takes it. */
+  /** Why Slack rejects the bot's token, as text for people; null while it accepts it. */
   readonly tokenRefusal: () => Promise<string | null>;
   readonly home: Home;
   readonly ownPosts: OwnPosts;
@@ -66,22 +66,22 @@ export interface Connection {
   readonly mode: "socket" | "http";
   /** Where HTTP mode listens; null in Socket Mode. */
   readonly port: number | null;
-  /** When each socket opened that is open now; HTTP mode has none. */
+  /** When each currently open socket was opened. Empty in HTTP mode. */
   sockets(): readonly number[];
-  /** How many sockets the app has, of all processes, as Slack said when the newest of these was opened; null where none is. */
+  /** The app's socket count over all processes, as Slack reported it to the newest socket; null if none is open. */
   appSockets(): number | null;
   /** Resolves when the connection ended by itself, with Slack's reason; never after `stop`. */
   readonly ended: Promise<string>;
   /**
-   * Takes nothing more in, and resolves when everybody whose command or vote was acknowledged has an answer: the real one within
-   * ten seconds, else that the bot was stopped before it was there. Safe to call twice.
+   * Stops accepting payloads, and resolves when every acknowledged command or vote has an answer. That is the real
+   * answer if it comes within ten seconds, or else a notice that the bot was stopped. Safe to call twice.
    */
   stop(): Promise<void>;
 }
 
 /**
- * Waits for as long as Slack does not answer, or asks to wait, and tells each wait to `waits`. Throws Slack's error when the token is
- * refused, and when neither kind of secret is set.
+ * Retries while Slack does not answer or asks to wait, and reports each wait to `waits`. Throws Slack's error if the
+ * token is rejected. Also throws if neither kind of secret is set.
  */
 export async function reachSlack(
   settings: SlackSettings,
@@ -165,7 +165,7 @@ export async function connectSlack(
     ended: ended.promise,
     stop: () => {
       stopped ??= (async () => {
-        // What came by a socket is acknowledged by it.
+        // A payload that came over a socket must be acknowledged over that socket.
         if (mode === "socket") await within(clock, acknowledgedWithinMs, Promise.allSettled(taking), () => undefined);
         const stopped = Promise.resolve(app.stop()).catch(() => undefined);
         await (server instanceof Server ? closeServer(server, clock) : within(clock, 500, stopped, () => undefined));
@@ -178,12 +178,12 @@ export async function connectSlack(
   };
 }
 
-/** Just under half of a power of two: a Map takes twice the room once more than half of what it has room for is alive. */
+/** Just under half of a power of two: a Map doubles its memory once more than half of its capacity is in use. */
 const deliveriesInMind = 16_000;
 
-/** So long a command that was acknowledged may still take, once the bot is told to stop. */
+/** How long acknowledged commands may still run after the bot is told to stop. */
 const answersWithinMs = 10_000;
-/** Time to tell those whose command took longer. */
+/** Time to notify those whose command took longer. */
 const lastWordsMs = 3_000;
 
 interface WayIn {

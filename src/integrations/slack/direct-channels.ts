@@ -1,4 +1,4 @@
-// The direct message channel with each person: asked once, remembered.
+// Opens the direct message channel with a person, and caches its id.
 import { textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 

@@ -1,11 +1,12 @@
-// Who counts as a member and which channels are ours: decided on Slack's fields, missing ones count against.
+// Decides which Slack accounts are full members and which channels are shared, and builds the refusals.
+// A missing field counts against an account.
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Home } from "./home.ts";
 import { tokenRefused } from "./token-watch.ts";
 
-/** Of an account only what is looked at here and shown: thousands are kept. */
+/** Reduces an account to the fields that are checked or shown, because thousands are cached. */
 export function factsOf(user: Json): Json {
   if (!isJsonObject(user)) return null;
   const of = (from: JsonObject, keys: readonly string[]): JsonObject =>
@@ -22,7 +23,10 @@ const accountKeys = [
   ...["is_stranger", "is_restricted", "is_ultra_restricted", "is_invited_user"],
 ];
 
-/** Why this account can neither ask nor vote, in words that end "… account"; null for full members of the home workspace. */
+/**
+ * Why this account may neither request nor vote, as words that precede "account". Null for a full member of the
+ * workspace.
+ */
 export function whyNotMember(user: Json, home: Home): string | null {
   if (textAt(user, "id") === "") return "an unknown";
   if (at(user, "deleted") !== false) return "a deactivated";
@@ -37,7 +41,7 @@ export function whyNotMember(user: Json, home: Home): string | null {
   return inHome ? null : "another workspace's";
 }
 
-/** Whether other organisations read along, or could soon. */
+/** Whether other organisations can read the channel, or are invited to. */
 export function isShared(channel: Json, home: Home): boolean {
   if (at(channel, "is_ext_shared") === true || at(channel, "is_pending_ext_shared") === true) return true;
   if (listAt(channel, "pending_shared").length > 0 || listAt(channel, "pending_connected_team_ids").length > 0)
@@ -72,7 +76,7 @@ export function unknownIdentity(what: string): Refusal {
   return refuse("identity-unknown", `Slack did not answer who ${what} is.`, "Nothing was done. Try again in a moment.");
 }
 
-/** Whoever asks may be the first who notices. */
+/** The refusal for a rejected bot token. A user may be the first to notice it. */
 export function refusedToken(code: string): Refusal {
   const { message, hint } = tokenRefused(code);
   return refuse("identity-unknown", `Nothing was done. ${message}`, hint);

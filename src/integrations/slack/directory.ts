@@ -1,4 +1,5 @@
-// Who is who, from Slack's directory: never older than a minute for people, than the configured age for groups.
+// Looks up people, groups and channels in Slack's directory.
+// Accounts are cached for a minute, and groups for the configured age.
 
 import type { GroupName } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
@@ -31,10 +32,10 @@ import { patientApi } from "./patient-api.ts";
 import { makeUserGroups, NoSuchUserGroup } from "./user-groups.ts";
 
 export interface Directory extends People {
-  /** The person as kept from a question less than a minute ago, for answers that may not wait; null when not kept. */
+  /** The person from the cache (under a minute old), for answers that can't wait; null if not cached. */
   known(userId: string): Person | Refusal | null;
   knownChannel(channelId: string): Channel | Refusal | null;
-  /** Several at once, for lists of people: what is known of each account may be as old as groups may be. */
+  /** Looks up several people for a list. Their cached accounts may be as old as cached groups. */
   several(userIds: readonly string[]): Promise<readonly (Person | Refusal)[]>;
   /** The id of a channel given as `#name`, `name` or id; a refusal names it when there is none that the bot sees. */
   channelId(nameOrId: string): Promise<string | Refusal>;
@@ -45,22 +46,22 @@ export interface DirectorySettings {
   readonly home: Home;
   readonly clock: Clock;
   readonly log: Log;
-  /** Of the policy in force, which may change while the bot runs. */
+  /** From the current policy, which may change while the bot runs. */
   readonly groups: () => readonly GroupConfig[];
   readonly groupMaxAgeMs: () => number;
   /**
-   * Groups that take something from their members: while Slack has no user group for one of them, everybody is refused. Of any
-   * other group that Slack does not have nobody is a member, and all else goes on.
+   * Groups that restrict their members. If Slack lacks the user group of one, everybody is refused. Any other missing
+   * group counts as empty.
    */
   readonly restricting: () => ReadonlySet<GroupName>;
 }
 
 const userMaxAgeMs = 60_000;
-/** Many executions within moments are one look: Slack takes some twenty questions a minute about user groups. */
+/** Executions within this time share one lookup: Slack allows some twenty user group calls a minute. */
 const freshMs = 5_000;
-/** A group that can't be known is not asked for again at every look at a person. */
+/** A missing group is not requested again for every lookup of a person. */
 const askAgainMs = 15_000;
-/** Slack asks for waits of some seconds; whoever waits for an answer of the bot gives up after a minute. */
+/** Slack asks for waits of some seconds, and users give up on an answer after a minute. */
 const patienceMs = 45_000;
 
 export function makeDirectory(settings: DirectorySettings): Directory {
@@ -86,13 +87,13 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const channelIds = makeChannelNames({ api, clock });
   const lostAt = new Map<GroupName, number>();
 
-  /** Slack did not have it a moment ago: then nobody is in it for now. */
+  /** Whether Slack lacked the group a moment ago. It then counts as empty. */
   function isLost({ name }: GroupConfig): boolean {
     const ageMs = clock.now() - (lostAt.get(name) ?? Number.POSITIVE_INFINITY);
     return ageMs >= 0 && ageMs < askAgainMs;
   }
 
-  /** Whether somebody is in a group, for their rights. Throws when Slack is away, and when a group that restricts is missing. */
+  /** Checks membership for authorization. Throws if Slack is unreachable, or if a restricting group is missing. */
   async function isIn(userId: string, group: GroupConfig): Promise<boolean> {
     if (isLost(group)) return false;
     try {
@@ -138,7 +139,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     };
   }
 
-  /** Without asking: null where something is not kept, or not any more. */
+  /** Uses the cache only. Returns null if anything is missing or expired. */
   function known(userId: string): Person | Refusal | null {
     const user = users.peek(userId);
     if (user === null) return null;
@@ -239,7 +240,7 @@ function channelFacts(channel: Json, home: Home): Channel | Refusal {
     : { name, isDirect };
 }
 
-/** Slack itself said so; when it is only away, nothing is known of the group. */
+/** True only if Slack itself said so. If Slack is unreachable, nothing is known about the group. */
 function isMissing(error: unknown): boolean {
   if (error instanceof NoSuchUserGroup) return true;
   const failure = failureOf(error);

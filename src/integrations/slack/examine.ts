@@ -1,4 +1,4 @@
-// A call to Slack whose headers are looked at too: for `doctor`, which asks what the clients hide.
+// Calls one Slack method for `doctor`, and reads the scopes and the time from headers that the SDK hides.
 
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, textAt } from "../../core/json/json.ts";

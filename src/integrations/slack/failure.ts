@@ -1,4 +1,4 @@
-// What went wrong with a call to Slack, reduced to what decides the next step; never the response itself.
+// Classifies a failed Slack call as refused, rate-limited or unknown, without keeping the response.
 import { WebAPIHTTPError, WebAPIPlatformError, WebAPIRateLimitedError } from "@slack/web-api";
 
 export type Failure =
@@ -16,13 +16,13 @@ const unclear = new Set([
   "team_added_to_org",
 ]);
 
-/** Whether nothing is known, after this code, about whether the call took effect. */
+/** Whether this error code leaves it open if the call took effect. */
 export const isUnclear = (code: string): boolean => unclear.has(code);
 
 /** Slack's codes look like this; a cut-off body that was read as one does not (slack-facts: truncated JSON). */
 const codePattern = /^[a-z][a-z0-9_]{1,80}$/;
 
-/** The address for a file's bytes is no method of the Web API, and answers by its status alone. */
+/** A failed upload. The upload URL is not a Web API method, and answers only with an HTTP status. */
 export class UploadNotTaken extends Error {
   override readonly name = "UploadNotTaken";
   readonly status: number;
@@ -82,7 +82,10 @@ const workspaceCodes = new Set([
   "two_factor_setup_required",
 ]);
 
-/** Whether the failure says nothing against this one call: it will work once Slack, the network or the token does. */
+/**
+ * Whether the failure is general and not about this call, so that it will work once Slack, the network or the token
+ * does.
+ */
 export function isOutage(failure: Failure): boolean {
   return failure.kind !== "refused" || isTokenFailure(failure.code) || workspaceCodes.has(failure.code);
 }

@@ -1,4 +1,4 @@
-// Files in and out: manifests that people attach, and what does not fit into a message.
+// Downloads the files that people attach in Slack, and uploads content that does not fit into a message.
 
 import { at, textAt } from "../../core/json/json.ts";
 import type { Attachment } from "../../core/messages/message.ts";
@@ -107,7 +107,7 @@ async function readAtMost(body: ReadableStream<Uint8Array>, maxBytes: number): P
   return Buffer.concat(chunks);
 }
 
-/** Whoever shares a file may have chosen it, whoever uploaded it wrote it: both, once each. */
+/** The authors of a file: the person who shared it and the person who uploaded it, without duplicates. */
 export function authorsOf(sharedByUserId: string, file: FileText): readonly string[] {
   return [...new Set([sharedByUserId, file.authorUserId])];
 }
@@ -144,18 +144,18 @@ export async function uploadOf(
   }
 }
 
-/** Uploads one file and shares it in a thread or channel. Doing it twice shares it twice: the caller looks before. */
+/** Uploads one file and shares it in a thread or channel. Not idempotent: the caller must check first. */
 export async function shareFile(api: Api, file: Upload, place: FilePlace): Promise<void> {
   await complete(api, { id: await upload(api, file), title: file.title }, place);
 }
 
-/** The same, with each step made again until Slack takes it. Throws the last failure when patience is over. */
+/** Like `shareFile`, but retries each step and shares only once. Throws the last failure when the retries end. */
 export async function shareFileOnce(
   api: Api,
   file: Upload,
   { patience, ...place }: FilePlace & { readonly patience: Patience },
 ): Promise<void> {
-  // Nobody sees what is only uploaded: an address that took half of it is left, and another one asked for.
+  // An unshared upload is invisible, so a failed one is abandoned and retried at a new URL.
   const id = await insist(patience, () => upload(api, file));
   await insist(patience, async (mayHaveArrived) => {
     if (mayHaveArrived && (await isSharedIn(api, id, place.channelId))) return;

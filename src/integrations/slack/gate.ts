@@ -1,16 +1,16 @@
-// The one gate of every outbound string: what has the shape of a secret is replaced, and the rest is made visible.
+// Sanitizes every string sent to Slack: redacts secrets, and escapes invisible characters.
 
 import { mapMessage } from "../../core/messages/map-message.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { visible } from "./render/visible.ts";
 
-/** One string on its way out: redacted, then made visible. */
+/** Redacts secrets in one outgoing string, then escapes its invisible characters. */
 export function pass(text: string): string {
   return visible(redact(text));
 }
 
-/** A message on its way out. Everything that is sent goes through here, and through here only. */
+/** Sanitizes an outgoing message. Everything that is sent must go through here. */
 export function passMessage(message: Message): Message {
   return mapMessage(message, pass);
 }

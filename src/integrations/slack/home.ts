@@ -1,4 +1,4 @@
-// Where the bot is at home: its workspace and its own account, asked once at the start.
+// Reads the bot's Slack workspace and its own account once at start-up, and builds permalinks.
 import { textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 

@@ -1,4 +1,4 @@
-// Reads the body of a request in HTTP mode before Bolt does, so that Bolt parses nothing beyond the limits.
+// Reads the body of a Slack request in HTTP mode before Bolt does, to enforce the size and JSON limits.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { parse } from "node:querystring";
 import { bodyBudget } from "../../core/http/request-body.ts";

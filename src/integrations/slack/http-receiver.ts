@@ -1,4 +1,4 @@
-// HTTP mode: Bolt's own check of each request, and before it a check that the timestamp is not from the future.
+// Receives Slack's requests in HTTP mode: checks that the timestamp is fresh, then lets Bolt verify the signature.
 
 import { createSecretKey } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -17,19 +17,19 @@ export interface HttpSettings {
   readonly signingSecret: string;
   readonly clock: Clock;
   readonly log: Log;
-  /** Answers what is not Slack's and is true; it is never asked about Slack's own path. */
+  /** Handles other paths, and returns true if it answered. It is never called for Slack's path. */
   readonly beside?: Beside;
 }
 
 export type Beside = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** The only way in for bodies is Bolt's verification: here requests are only turned away. */
+/** Every body still goes through Bolt's verification. The added checks can only reject a request. */
 export function httpReceiver(settings: HttpSettings): HTTPReceiver {
   const receiver = new HTTPReceiver({
     signingSecret: asKey(settings.signingSecret),
     endpoints: [slackPath],
     logger: slackLogger(settings.log),
-    // Read after the check only; whether this very request was seen before is asked with it.
+    // Read only after verification, to detect a replayed request.
     customPropertiesExtractor: ({ headers }) => ({
       slackSignature: headers["x-slack-signature"],
       slackFreshUntil: freshUntil(String(headers["x-slack-request-timestamp"])),

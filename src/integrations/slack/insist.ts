@@ -1,22 +1,22 @@
-// A call to Slack that is made again until it is taken: after as long as Slack says, or a little later each time.
+// Retries a Slack call, waiting as long as Slack asks or with exponential back-off.
 import type { Clock } from "../../core/ports/clock.ts";
 import { type Failure, failureOf } from "./failure.ts";
 
 export interface Patience {
   readonly clock: Clock;
-  /** No wait that ends later than this begins. */
+  /** The total time for retries. A wait that would end later is not started. */
   readonly forMs: number;
-  /** How often what got no clear answer is tried again; as often as there is time for when left out. */
+  /** How often a call with an unknown outcome is retried. By default, until the time is up. */
   readonly unclearTries?: number;
-  /** Ends the waiting: the call is made once more, and its failure is the caller's. */
+  /** Ends the waiting: the call is made once more, and its failure is thrown. */
   readonly hurry?: AbortSignal;
-  /** Told of each wait. */
+  /** Called before each wait. */
   readonly waits?: (failure: Failure, inMs: number) => void;
 }
 
 /**
- * What the call gives in the end. Throws its failure when Slack refuses, and when patience is over. The call is told whether an
- * earlier try got no answer: then it may have taken effect.
+ * Returns the call's result. Throws its failure if Slack refuses it, or when the retries end.
+ * `mayHaveArrived` is true if an earlier attempt got no answer, and so may have taken effect.
  */
 export async function insist<T>(patience: Patience, call: (mayHaveArrived: boolean) => Promise<T>): Promise<T> {
   const { clock, forMs, unclearTries = Number.POSITIVE_INFINITY, hurry, waits } = patience;
@@ -40,7 +40,7 @@ export async function insist<T>(patience: Patience, call: (mayHaveArrived: boole
 const firstWaitMs = 250;
 const longestWaitMs = 15_000;
 
-/** null: asking again helps nobody. */
+/** Null if a retry can't help. */
 function waitAfter(failure: Failure, failures: number): number | null {
   if (failure.kind === "refused") return null;
   return failure.kind === "rate-limited" ? failure.afterMs : Math.min(longestWaitMs, firstWaitMs * 2 ** failures);

@@ -1,4 +1,4 @@
-// Slack's SDK logs through our log: its words as a field, redacted; never at debug level, where payloads are printed.
+// Routes the Slack SDK's logging to the bot's log, redacted. Its debug level prints payloads, and is dropped.
 import { type Logger, LogLevel } from "@slack/logger";
 import type { Log } from "../../core/ports/log.ts";
 import { pass } from "./gate.ts";

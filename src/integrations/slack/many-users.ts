@@ -1,4 +1,4 @@
-// Accounts of Slack's directory, asked for at once by those who need them: a few one by one, many by whole pages where that is less.
+// Batches lookups of Slack accounts: a few with users.info, many with users.list if that is cheaper.
 import type { Json } from "../../core/json/json.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -7,11 +7,11 @@ import type { PatientApi } from "./patient-api.ts";
 
 /** As many as Slack gives at once: docs.slack.dev/reference/methods/users.list */
 const pageSize = 999;
-/** Slack takes five questions about one account for each page of all: tier 4 and tier 2. */
+/** Slack allows five users.info calls (tier 4) for each users.list page (tier 2). */
 const worthOfPage = 5;
-/** Slack takes some twenty pages a minute, and others need some. */
+/** Slack allows some twenty pages a minute, and other callers need some. */
 const pagesMost = 15;
-/** So few are no burden. */
+/** Smaller batches are looked up one by one. */
 const fewest = 25;
 
 export interface ManyUsers {
@@ -24,13 +24,13 @@ type Waiting = ReadonlyMap<string, PromiseWithResolvers<Json>>;
 export interface ManyUsersSettings {
   readonly api: PatientApi;
   readonly clock: Clock;
-  /** Hears of every account that came along, and when it was asked for. */
+  /** Called for every account on a page, with the time of the request. */
   readonly learnt: (userId: string, user: Json, askedAt: number) => void;
 }
 
 export function manyUsers({ api, clock, learnt }: ManyUsersSettings): ManyUsers {
   let waiting = new Map<string, PromiseWithResolvers<Json>>();
-  /** How many pages all accounts are, as far as was read. */
+  /** The number of pages in the whole directory, as far as is known. */
   let pagesOfAll = 0;
 
   async function askOne(by: Api, userId: string, answer: PromiseWithResolvers<Json>): Promise<void> {
@@ -41,7 +41,7 @@ export function manyUsers({ api, clock, learnt }: ManyUsersSettings): ManyUsers 
     }
   }
 
-  /** Answers those who are on the pages, and says so in `found`. */
+  /** Resolves the lookups of the users on the pages, and adds their ids to `found`. */
   async function readPages(asked: Waiting, found: Set<string>, most: number): Promise<void> {
     let cursor = "";
     for (let page = 1; page <= most && found.size < asked.size; page += 1) {
@@ -74,7 +74,7 @@ export function manyUsers({ api, clock, learnt }: ManyUsersSettings): ManyUsers 
       if (known !== undefined) return known.promise;
       const answer = Promise.withResolvers<Json>();
       if (waiting.size === 0)
-        // Whoever needs a whole group asks for all of it in one turn of the loop.
+        // The lookups for a whole group all arrive in one turn of the event loop.
         setImmediate(() => {
           const asked = waiting;
           waiting = new Map();

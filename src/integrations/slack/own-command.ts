@@ -1,4 +1,5 @@
-// Commands that our sentences name, as they can be typed where they are read: Slack takes no slash command in a thread.
+// Rewrites `/ops ` in outgoing text to the configured slash command, or to `!` in threads.
+// Slack accepts no slash command in a thread.
 
 import { mapMessage } from "../../core/messages/map-message.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -6,17 +7,17 @@ import type { Form, Origin, Reply, Surface } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { commandsAs } from "../../core/verbs/command-text.ts";
 
-/** `command` with its slash. */
+/** Returns the prefix of commands: the slash command, or `!` in a thread. */
 export function startOfCommands(command: string, threadTs: string | null): string {
   return threadTs === null ? `/${command.replace(/^\//, "")} ` : "!";
 }
 
-/** The same message, by identity too, where `/ops ` is what people type. */
+/** Rewrites the commands in a message. Returns the same object if the prefix is `/ops `. */
 export function messageAs(message: Message, start: string): Message {
   return start === "/ops " ? message : mapMessage(message, (text) => commandsAs(text, start));
 }
 
-/** The surface whose answers name commands as the asker can type them. */
+/** Wraps a surface so that its answers name commands as the requester can type them. */
 export function inOwnWords(surface: Surface, command: string): Surface {
   const startFor = ({ threadTs }: Pick<Origin, "threadTs">) => startOfCommands(command, threadTs);
   return {

@@ -1,13 +1,13 @@
-// What the bot's own posts said when it last wrote them, so that a change by somebody else is noticed.
+// Remembers digests of the bot's own Slack posts, to detect when somebody else edits one.
 import { createHash } from "node:crypto";
 import type { KnownBlock } from "@slack/types";
 import type { Json } from "../../core/json/json.ts";
 import { leafLetters } from "./receive/letters.ts";
 
 export interface OwnPosts {
-  /** Call before a post is changed, so that its event finds the new words. */
+  /** Call before a post is updated, so that the resulting event matches the new text. */
   wrote(channelId: string, ts: string, blocks: readonly KnownBlock[]): void;
-  /** Whether the words are ones that the bot wrote there; null when it does not remember the post. */
+  /** Whether the bot wrote this text there; null if it does not remember the post. */
   isOurs(channelId: string, ts: string, letters: string): boolean | null;
 }
 

@@ -1,4 +1,4 @@
-// Questions to Slack's directory that wait where Slack asks for it: all of one method together, and then at its pace.
+// Wraps the Slack API for directory lookups: after a rate limit, calls of that method wait and are then paced.
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
 import { failureOf } from "./failure.ts";
@@ -18,7 +18,7 @@ const perMinute: Partial<Readonly<Record<Method, number>>> = {
 const widestTier = 100;
 
 export interface PatientApi extends Api {
-  /** For a question that is asked together with many of its kind: those that are asked alone go first. */
+  /** For calls that are part of a large batch. Single calls go first. */
   readonly ofMany: Api;
 }
 

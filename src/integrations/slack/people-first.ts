@@ -1,14 +1,14 @@
-// What a person stands before goes first: while forms are being answered, messages that nobody stands before wait a moment.
+// Gives form submissions priority: outbox messages wait briefly while a person is waiting for an answer.
 import type { Clock } from "../../core/ports/clock.ts";
 
 export interface PeopleFirst {
-  /** A person waits for this until it is settled; its failure stays the caller's. */
+  /** Marks work that a person is waiting for. The caller still handles its failure. */
   during(work: Promise<unknown>): void;
-  /** Resolves when nobody waits, at the latest after `ms`, and when told to stop. */
+  /** Resolves when nobody is waiting, after `ms` at the latest, or when `stop` aborts. */
   turn(ms: number, stop: AbortSignal): Promise<void>;
 }
 
-/** People who click at the same moment come one after another: not each gap between two of them is a turn. */
+/** Simultaneous clicks arrive one after another. Polling keeps the outbox out of the short gaps between them. */
 const lookMs = 25;
 
 export function makePeopleFirst(clock: Clock): PeopleFirst {

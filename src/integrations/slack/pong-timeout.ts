@@ -1,4 +1,4 @@
-// Keeps a socket to Slack open through a stall of this process: only time in which it ran counts toward the pong timeout.
+// Keeps a Slack socket open through a stall of this process, by not counting the stall toward the pong timeout.
 
 /** Slack itself waits three seconds for an answer, so more would be lost on a dead socket. */
 export const pongWithinMs = 3_000;

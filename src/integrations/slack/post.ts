@@ -1,4 +1,4 @@
-// An answer posted where others or only its asker read: once, also when Slack's reply to the post was lost.
+// Posts an answer to a channel or a direct message exactly once, even if Slack's response to the post is lost.
 import { textAt } from "../../core/json/json.ts";
 import { failureOf, failureText } from "./failure.ts";
 import { insist, type Patience } from "./insist.ts";
@@ -20,7 +20,7 @@ export function sayArguments(fitted: Pick<Fitted, "text" | "blocks">): Readonly<
   };
 }
 
-/** How long something is tried for a person; when the bot is told to stop, it is tried once more. */
+/** The retry options for a call that a person waits for. At shutdown it is tried once more. */
 export function patienceOf(talk: Pick<Talk, "clock" | "leaving" | "log">, forMs: number, what: string): Patience {
   return {
     clock: talk.clock,
@@ -30,21 +30,24 @@ export function patienceOf(talk: Pick<Talk, "clock" | "leaving" | "log">, forMs:
   };
 }
 
-/** Nobody gets an answer there without it, so it is asked for as long as anybody waits. */
+/** Opens the direct message channel, retrying for as long as anybody would wait for the answer. */
 export function directChannelOf(talk: Talk, userId: string): Promise<string> {
   return insist(patienceOf(talk, directlyMs, "conversations.open"), () => talk.directChannel(userId));
 }
 
-/** After so long who asked has moved on, and knows of Slack's outage. */
+/** After this long the requester has moved on, and knows of Slack's outage. */
 export const directlyMs = 600_000;
 
 export interface Posting extends Spot {
-  /** Another one for each post: by it a post is found again whose reply was lost. */
+  /** Unique for each post, so that the post can be found again after a lost response. */
   readonly key: string;
   readonly forMs: number;
 }
 
-/** Its ts. Throws Slack's refusal, and the last failure when patience is over: after an unknown one it may stand there. */
+/**
+ * Returns the post's ts. Throws Slack's refusal, or the last failure when the retries end. After an unknown failure the
+ * post may exist.
+ */
 export async function postOnce(talk: Talk, fitted: Fitted, posting: Posting): Promise<string> {
   const { clients, home, clock, ownPosts } = talk;
   const { channelId, threadTs, key, forMs } = posting;

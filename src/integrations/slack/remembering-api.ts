@@ -1,8 +1,8 @@
-// Answers of Slack kept for one run of a program that looks at everything once, such as `doctor`.
+// Memoizes Slack API responses for the whole run of a short program, such as `doctor`.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 
-/** Only for methods that change nothing. A failure is not kept. */
+/** Only for methods that change nothing. A failure is not cached. */
 export function rememberingApi(api: Api): Api {
   const kept = new Map<string, Promise<JsonObject>>();
   return {

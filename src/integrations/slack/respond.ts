@@ -1,4 +1,5 @@
-// Answers by response_url: five times within thirty minutes, so only for answers that come soon.
+// Sends an answer to a Slack response_url.
+// Each URL works five times within thirty minutes, so it serves only answers that come soon.
 
 import { at, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
@@ -7,7 +8,7 @@ import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;
 
-/** "unknown": there was no answer that says so, and the person may see it all the same. */
+/** "unknown": Slack did not confirm the answer, but the person may still see it. */
 export type Responded = "taken" | "refused" | "unknown";
 
 /** Source: docs.slack.dev/interactivity/handling-user-interaction */

@@ -1,4 +1,4 @@
-// Every Web API method that the bot calls and the scopes it costs: the manifest's list of scopes is held to this table.
+// Lists the Slack methods and events that the bot uses, with their scopes. The manifest must match these tables.
 
 /** Source: docs.slack.dev/reference/methods, one page per method. */
 export const methods = {

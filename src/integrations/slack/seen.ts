@@ -1,12 +1,12 @@
-// What was already seen: a bounded memory with an end to each entry.
+// A bounded set of recently seen keys that expire, for detecting duplicate deliveries.
 
 export interface Seen {
-  /** True the first time within the memory's time, or the time that is given; false for a repetition. */
+  /** Records the key until `until` (default: the set's lifetime). Returns true if it is new, false for a duplicate. */
   first(key: string, now: number, until?: number): boolean;
   readonly size: number;
 }
 
-/** Keeps at most `most` keys, each for `forMs`; when full, the oldest goes. */
+/** Keeps at most `maxKeys` keys, each for `forMs`. When full, it drops the oldest. */
 export function makeSeen(most: number, forMs: number): Seen {
   const ends = new Map<string, number>();
   return {
@@ -27,7 +27,7 @@ export function makeSeen(most: number, forMs: number): Seen {
   };
 }
 
-/** A copy: a piece of a payload keeps the whole payload alive, here for as long as the key. */
+/** Copies the string, because a substring keeps its whole payload in memory. */
 function ofItsOwn(key: string): string {
   return Buffer.from(key, "utf16le").toString("utf16le");
 }

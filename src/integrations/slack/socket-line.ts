@@ -1,4 +1,4 @@
-// One socket to Slack: opened, watched for its end and for Slack's announcement of it, closed.
+// Opens and closes one Socket Mode connection to Slack, and reports when it ends or is about to.
 
 import { type App, SocketModeReceiver } from "@slack/bolt";
 import { mapAt } from "../../core/json/json.ts";
@@ -22,9 +22,9 @@ export interface Line {
   readonly receiver: SocketModeReceiver;
   /** The socket is gone. */
   readonly lost: Promise<void>;
-  /** Slack announced that it will close the socket, and why; until it does, it can be relied on. */
+  /** Resolves with the reason when Slack announces that it will close the socket. The socket works until then. */
   readonly leaving: Promise<string>;
-  /** How many the app had with this one, of all processes, as Slack said at its beginning; null before that. */
+  /** The app's socket count over all processes, this one included, from Slack's hello; null before that. */
   readonly appSockets: () => number | null;
 }
 
@@ -66,8 +66,8 @@ export async function openLine(settings: LineSettings, app: App | null): Promise
 }
 
 /**
- * The SDK closes a socket as soon as Slack says that it is going to: what Slack sends until then, and answers to what it sent
- * before, would be lost. So its own listener does not hear of it.
+ * Hides Slack's disconnect notice from the SDK, which would close the socket at once. That would lose the payloads that
+ * Slack still sends, and the acknowledgements of earlier ones.
  */
 function watch(receiver: SocketModeReceiver, log: Log): Line {
   const { client } = receiver;

@@ -1,4 +1,5 @@
-// Socket Mode with reconnecting of our own: two sockets that are never renewed together, and no rejection that nobody catches.
+// Keeps two Socket Mode connections to Slack open, and reconnects them at different times.
+// It leaves no promise rejection unhandled.
 import type { App, Receiver } from "@slack/bolt";
 import { closeLine, type Line, type LineSettings, openLine } from "./socket-line.ts";
 import { within } from "./within.ts";
@@ -6,7 +7,7 @@ import { within } from "./within.ts";
 export interface SocketSettings extends LineSettings {
   /** Called once when no reconnecting can help: the app token no longer works. */
   readonly onEnd: (code: string) => void;
-  /** Called with when each socket opened that is open now, and how many the app has in all as far as the newest of them was told. */
+  /** Called with the opening time of each open socket, and the app's total as reported to the newest. */
   readonly onSockets?: (openedAt: readonly number[], ofApp: number | null) => void;
 }
 
@@ -31,7 +32,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   let keeping: Promise<unknown> = Promise.resolve();
   let turn: Promise<unknown> = Promise.resolve();
   const open = new Map<Line, number>();
-  /** Open, and not for long. */
+  /** Sockets that Slack is about to close. */
   const leaving = new Set<Line>();
   const told = (): void => {
     const byAge = [...open].sort(([, one], [, other]) => one - other);
@@ -64,7 +65,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     return null;
   }
 
-  /** Resolves when no socket that stays was opened a moment ago; at once where there is none. */
+  /** Resolves once no remaining socket is younger than `apartMs`; at once if there is none. */
   async function apart(): Promise<void> {
     while (!signal.aborted) {
       const others = [...open].filter(([line]) => !leaving.has(line));
@@ -84,7 +85,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     return opening;
   }
 
-  /** One socket and those that follow it. The one before stays until Slack closes it: what comes by it is taken. */
+  /** Keeps one slot filled. The old socket stays open until Slack closes it, and its payloads are still handled. */
   async function keepOpen(first: Line | null): Promise<void> {
     let line = first ?? (await next());
     while (line !== null && !signal.aborted) {

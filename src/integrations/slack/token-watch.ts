@@ -1,4 +1,4 @@
-// Whether Slack takes the bot's token, as its last answer says: nothing else of the bot notices at once that it was revoked.
+// Tracks whether Slack still accepts the bot's token, so that a revocation is noticed at once.
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Api, TokenHeard } from "./clients.ts";
@@ -9,7 +9,7 @@ export interface TokenWatch {
   refusedWith(api: Api): Promise<string | null>;
 }
 
-/** As often as the bot's parts are looked at, or a little less: auth.test may be asked some hundred times a minute. */
+/** About the interval of the health checks. Slack allows some hundred auth.test calls a minute. */
 const knownForMs = 10_000;
 
 export function watchToken({ clock, log }: { readonly clock: Clock; readonly log: Log }): TokenWatch {
@@ -26,14 +26,14 @@ export function watchToken({ clock, log }: { readonly clock: Clock; readonly log
     },
     refusedWith: async (api) => {
       const ageMs = clock.now() - heardAt;
-      // The clients tell what came of it; without an answer nothing is known that was not known before.
+      // The client reports the result through `heard`. Without a response, the last known state stays.
       if (!(ageMs >= 0 && ageMs < knownForMs)) await api.call("auth.test", {}).catch(() => undefined);
       return code;
     },
   };
 }
 
-/** What it means and who can mend it, for people. */
+/** The message and hint for a rejected token. */
 export function tokenRefused(code: string): { readonly message: string; readonly hint: string } {
   return {
     message: `Slack rejects the bot's token (${code}), so the bot can't send messages or look up people.`,

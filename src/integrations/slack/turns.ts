@@ -1,15 +1,15 @@
-// Whose turn it is to ask Slack once it has asked for a wait: who asks alone goes before those who ask with many.
+// Queues Slack calls after a rate limit, with single calls ahead of batch calls.
 import { WebAPIRateLimitedError } from "@slack/web-api";
 import type { Clock } from "../../core/ports/clock.ts";
 
 export interface Asker {
   readonly isOfMany: boolean;
-  /** A turn that comes later is of no use. */
+  /** The latest time at which the call is still useful. */
   readonly until: number;
 }
 
 export interface Turns {
-  /** Resolves when the turn comes. Throws, as Slack would, as soon as it is known to come too late. */
+  /** Resolves when the call may be made. Throws a rate-limit error as soon as it is known to be too late. */
   take(asker: Asker): Promise<void>;
   /** Slack asked for this wait. */
   slowDown(afterMs: number): void;
@@ -19,7 +19,7 @@ interface Waiting extends Asker {
   readonly turn: PromiseWithResolvers<void>;
 }
 
-/** Who was sent away by Slack and asks again has waited longest. */
+/** Single calls first, then by deadline: a call that is being retried has waited longest. */
 const inOrder = (a: Asker, b: Asker): number => Number(a.isOfMany) - Number(b.isOfMany) || a.until - b.until;
 
 /** Slack allows bursts, so the pace is kept only for so long after it has asked for a wait. */

@@ -1,13 +1,13 @@
-// What the bot can't start without is asked of Slack until there is an answer, and those who look at the start are told why it takes long.
+// Retries a Slack call that start-up needs until Slack answers, and reports why it is waiting.
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { failureText } from "./failure.ts";
 import { insist } from "./insist.ts";
 
-/** Told at each wait why Slack is waited for. */
+/** Called before each wait, with the reason. */
 export type Waits = (why: string) => void;
 
-/** Throws Slack's refusals, which no waiting mends. */
+/** Throws Slack's refusals, which a retry can't fix. */
 export function untilAnswered<T>(
   ports: { readonly clock: Clock; readonly log: Log; readonly waits?: Waits },
   ask: () => Promise<T>,

@@ -1,4 +1,4 @@
-// Slack's user groups with their members: one answer holds them all, since some twenty questions a minute are allowed.
+// Caches Slack's user groups and their members, all from one call, since Slack allows some twenty a minute.
 import type { Json } from "../../core/json/json.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -8,13 +8,13 @@ import type { Api } from "./clients.ts";
 export interface UserGroups {
   /** By id or handle, with or without its @. Throws `NoSuchUserGroup`, and Slack's errors. */
   members(group: string): Promise<readonly string[]>;
-  /** Without asking; null where the answer is too old, and where it has no such group. */
+  /** Uses the cache only. Returns null if it has expired or has no such group. */
   peek(group: string): readonly string[] | null;
-  /** What is older than this is asked for anew. */
+  /** Drops the cache if it is older than this. */
   forget(olderThanMs: number): void;
 }
 
-/** A disabled group is none either: it is not an empty one. */
+/** Also thrown for a disabled group, which does not count as an empty one. */
 export class NoSuchUserGroup extends Error {
   override readonly name = "NoSuchUserGroup";
 }
@@ -36,7 +36,7 @@ export function makeUserGroups(settings: {
     members: async (group) => {
       const name = nameOf(group);
       const kept = await answers.get(all);
-      // What is kept still says that there is none where Slack does not answer now.
+      // If the refresh fails, the cached "no such group" stands.
       const found = kept.get(name) ?? (await answers.get(all, askAgainMs).catch(() => kept)).get(name);
       if (found === undefined) throw new NoSuchUserGroup(`Slack has no user group ${group}`);
       return found;

@@ -1,4 +1,4 @@
-// A wait with an end.
+// Waits for a promise with a timeout.
 import type { Clock } from "../../core/ports/clock.ts";
 
 /** The promise's value, or `late` when it takes longer than `ms`. The promise's own failure is passed on. */

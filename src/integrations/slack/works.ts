@@ -1,12 +1,12 @@
-// Work that goes on after an acknowledgement: counted, so that there is never too much and a stop can wait for it.
+// Tracks the tasks that run after a Slack acknowledgement, to limit their number and wait for them at shutdown.
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { within } from "./within.ts";
 
 export interface Works {
-  /** Starts the work and returns; false when there is already too much. A failure is logged, never thrown. */
+  /** Starts the task and returns at once; false if too many are running. A failure is logged, never thrown. */
   start(name: string, work: () => Promise<void>): boolean;
-  /** Resolves when nothing is going on, at the latest after `ms`. */
+  /** Resolves when the running tasks have ended, or after `ms`. */
   settled(ms: number): Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-// A connection to a syslog server, over TLS (RFC 5425) or plain TCP.
+// Connects to a syslog server, over TLS (RFC 5425) or plain TCP.
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 
@@ -32,7 +32,7 @@ export async function connectSyslog({ host, port, isTls, ca }: SyslogSettings): 
     socket.once(isTls ? "secureConnect" : "connect", () => resolve());
     socket.once("error", reject);
   });
-  // Whoever closes early has not taken what follows.
+  // If the server closes early, later writes must fail.
   socket.once("close", () => {
     broken ??= new Error(`${host}:${port} closed the connection`);
   });

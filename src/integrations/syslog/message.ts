@@ -1,4 +1,5 @@
-// A record as a syslog message, and messages as a stream: RFC 5424, framed by octet counting (RFC 6587, 3.4.1; RFC 5425, 4.3).
+// Formats audit records as syslog messages (RFC 5424).
+// Messages are framed by octet counting (RFC 6587, 3.4.1; RFC 5425, 4.3).
 import type { AuditRecord } from "../../core/records/audit.ts";
 
 /** RFC 5424, 6.2.1: 13 is "log audit". */
@@ -8,7 +9,7 @@ const severities = { ok: 5, refused: 4, failed: 3 } as const;
 /** 6.3.2: a name of our own needs a private enterprise number; 32473 is the one for examples (RFC 5612). */
 const dataId = "countersign@32473";
 
-/** Of a record whose words were pruned before it was sent: its line says which it was, and no more. */
+/** For a record whose content was pruned before it was sent. Its line only identifies it. */
 export function prunedMessage(seq: number, line: string, from: { readonly host: string }): string {
   return `<${facility * 8 + severities.ok}>1 - ${hostIn(from)} countersign - pruned [${dataId} seq="${seq}"] \uFEFF${line}`;
 }

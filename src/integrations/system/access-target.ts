@@ -1,11 +1,11 @@
-// An access target of the configuration as a server of its system.
+// Converts the configuration's access targets into servers of their outside system.
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
 import type { Config } from "../../core/config/config.ts";
 import type { Configured } from "./define.ts";
 
 type Target<Kind> = Extract<AccessTargetConfig, { readonly kind: Kind }>;
 
-/** Of one kind, with what is this system's alone. */
+/** Selects the targets of one kind. `read` adds the URL and settings that are specific to the system. */
 export function accessTargets<Kind extends AccessTargetConfig["kind"], Settings>(
   kind: Kind,
   read: (target: Target<Kind>) => { readonly url: string; readonly settings: Settings },

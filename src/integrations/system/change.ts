@@ -1,4 +1,4 @@
-// A verb that asks for a change in an outside system, as the action that dispatch knows.
+// Turns the definition of a verb that changes an outside system into an action for dispatch.
 
 import type { Prices } from "../../core/config/prices.ts";
 import type { Manifests } from "../../core/ports/manifests.ts";
@@ -12,12 +12,12 @@ import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ChangeTraits } from "../../core/verbs/verb-traits.ts";
 import { type Chosen, chooseInstance, instanceParams, type NamedSystem, portFor } from "./choose.ts";
 
-/** One change, and what people read of it; the seam adds on which server. */
+/** One change and its description for people. `changeOf` adds the server. */
 export interface SystemDraft extends Omit<EffectChange, "kind" | "system"> {
   readonly title: string;
   readonly notes: readonly string[];
   readonly undo: Undo;
-  /** What the plan has instead of the defaults. */
+  /** Overrides the plan's defaults. */
   readonly plan?: Partial<
     Pick<Draft, "verifyWithinMs" | "decidedAs" | "alsoDecidedAs" | "commit" | "triggeredBy" | "risks" | "highlights">
   >;
@@ -30,7 +30,7 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
   readonly summary: string;
   readonly examples: readonly string[];
   readonly params: P;
-  /** Asks for its param of place `document` where none came along. */
+  /** The form that asks for the verb's `document` param if the command has none. */
   readonly documentForm?: Omit<OwnForm, "text">;
   readonly observe: (port: Port, args: ArgsOf<P>, asking: Asking, manifests: Manifests) => Promise<F | Refusal>;
   /** `decide` gets the prices of the server's first cluster, or else those of the command's. */
@@ -41,7 +41,7 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
   readonly form?: (port: Port, args: ArgsOf<P>, asking: Asking) => Promise<OwnForm | Refusal>;
 }
 
-/** How long what was sent may take to show there. */
+/** How long a change may take to become visible in the system. */
 const verifyWithinMs = 60_000;
 
 export function changeOf<Port, P extends Params, F>(
@@ -85,7 +85,7 @@ function decidedOn(draft: Draft, { name: instance }: SystemInstance, { cluster }
   };
 }
 
-/** The undo is of the same server, wherever it is typed. */
+/** The undo names the same server, wherever it is typed. */
 function draftOf({ title, notes, undo, plan, ...change }: SystemDraft, on: SystemInstance, isOnly: boolean): Draft {
   const instance = isOnly ? {} : { instance: on.name };
   return {

@@ -1,4 +1,4 @@
-// Which of a system's servers a command means: the named one, else the one of the cluster, else the only one.
+// Chooses the server of an outside system for a command: the named one, the cluster's, or the only one.
 
 import { type ClusterView, viewOf } from "../../core/config/cluster-scope.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
@@ -11,11 +11,11 @@ export interface Chosen {
   /** Typed, or filled in from the channel by dispatch. */
   readonly cluster?: string | undefined;
   readonly instance?: string | undefined;
-  /** What it is asked about, which is in a cluster. */
+  /** The command's target, which implies a cluster. */
   readonly target?: Target | undefined;
 }
 
-/** What every verb of a system takes besides its own words. */
+/** The `--cluster` and `--instance` flags that every verb of a system takes. */
 export function instanceParams(title: string): Readonly<Record<"cluster" | "instance", Param<string | undefined>>> {
   return {
     cluster: flag({ usage: "CLUSTER", summary: `ask the ${title} of this cluster` }),
@@ -78,7 +78,7 @@ export function chooseInstance(
   );
 }
 
-/** What the policy is asked about: the system in each of its clusters, or in one that is not known. */
+/** The scopes that the policy is asked about: the system in each of its clusters, or in an unknown one. */
 export function placesOfInstance(system: string, { clusters }: SystemInstance): readonly SystemPlace[] {
   const known = clusters.length === 0 ? [null] : clusters;
   return known.map((cluster) => ({ kind: "system", system, cluster }));

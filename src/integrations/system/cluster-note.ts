@@ -1,4 +1,4 @@
-// Adds to an answer what people must know when its server holds several clusters.
+// Adds a warning or a note to an answer from a server that holds data of several clusters.
 import { type ClusterView, mixedWarning } from "../../core/config/cluster-scope.ts";
 import type { Message, Part } from "../../core/messages/message.ts";
 

@@ -1,4 +1,4 @@
-// What an outside system is to the bot: one value, from which configuration, checks, health and verbs follow.
+// Defines an outside system as one value, from which its configuration, health checks and verbs are derived.
 
 import type { ClusterScope, ClusterView } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
@@ -31,7 +31,7 @@ export interface Configured<Settings = undefined> {
   readonly name: string;
   /** For people: "Prometheus production". */
   readonly title: string;
-  /** For the admin, who looks for it in the file: "access target github". */
+  /** Its name in messages to the admin, who looks for it in the config file: "access target github". */
   readonly called: string;
   /** With `${NAME}` where an environment variable's value belongs. */
   readonly url: string;
@@ -41,28 +41,28 @@ export interface Configured<Settings = undefined> {
   readonly user?: string;
   readonly caFile: string | null;
   readonly privateAddresses: boolean;
-  /** Those that it is about; empty: not known. */
+  /** The clusters that it covers; empty if unknown. */
   readonly clusters: readonly string[];
   /** Absent where its section has no cluster label. */
   readonly clusterScope?: ClusterScope;
-  /** Of this system alone. */
+  /** The settings that are specific to this system. */
   readonly settings: Settings;
 }
 
 export interface SystemDefinition<Port, Settings> {
-  /** As the configuration and rules name it; its folder's name. */
+  /** Its name in the configuration and in rules, and the name of its folder. */
   readonly name: string;
   /** For people. */
   readonly title: string;
-  /** Its servers, where they stand in another section. Absent: it has a section of its own. */
+  /** Reads its servers from another section of the configuration. Without it, the system gets a section of its own. */
   readonly configured?: (config: Config) => readonly Configured<Settings>[];
-  /** What each server of its section has beside an address, a token and the like: an `object` of core/settings.ts. */
+  /** The settings of each server besides URL, token and the like: an `object` of core/settings.ts. */
   readonly settings?: Setting<Settings>;
   /** Sent with every call. Absent: JSON is asked for. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Absent: `Bearer TOKEN`. */
   readonly authorization?: (token: string) => string;
-  /** Whoever knows its whole address may read it: nobody is told the path. */
+  /** The URL itself grants access, so its path is never shown. */
   readonly hasSecretAddress?: true;
   /** Calls nothing. `api` has the address, the credential and the certificates of one server. */
   readonly open: (api: JsonApi, settings: Settings, named?: (variable: string) => string | undefined) => Port;
@@ -70,39 +70,44 @@ export interface SystemDefinition<Port, Settings> {
   readonly inView?: (port: Port, view: ClusterView) => Port;
   /** The values that its recent data has for a label. `doctor` compares them with the configuration. */
   readonly labelValues?: (port: Port, label: string) => Promise<readonly string[] | Refusal>;
-  /** null when it answers, takes the credential, and has what the configuration names of it. Changes nothing. */
+  /**
+   * The health check: null if the server answers, accepts the credential and has what is configured. Changes nothing.
+   */
   readonly examine: (port: Port) => Promise<Refusal | null>;
-  /** false where `examine` asks nothing, so that nobody is told that it answers. Absent: true. */
+  /** False if `examine` makes no call, so that the server is not reported as answering. Default: true. */
   readonly isExamined?: (port: Port) => boolean;
-  /** What approved requests may change there. Absent: it is only read. */
+  /** The changes that approved requests may make there. Without it, the system is read-only. */
   readonly effects?: (port: Port) => EffectsOf;
-  /** Of one that says who is on call. */
+  /** For a system with on-call schedules. */
   readonly shifts?: (port: Port) => ShiftSource;
-  /** Of one that keeps pods' logs: `search` asks it. */
+  /** For a system that stores pod logs. `search` uses it. */
   readonly logs?: (port: Port) => Logs;
-  /** Of one that keeps traces of requests: `traces` asks it. */
+  /** For a system that stores traces. `traces` uses it. */
   readonly traces?: (port: Port) => Traces;
-  /** Of one that gives the values of a query: a runbook's metric step asks it. */
+  /** For a system that evaluates metric queries. A runbook's metric step uses it. */
   readonly gauge?: (port: Port) => Gauge;
-  /** Of one that knows how well things are: `diagnose` asks it. */
+  /** For a system that reports health signals. `diagnose` uses it. */
   readonly signals?: (port: Port) => Signals;
-  /** Of one with pages about places in clusters: answers link to them. */
+  /** For a system with web pages about parts of a cluster. Answers link to them. */
   readonly pages?: (port: Port) => Pages;
-  /** Of one in which changes that ran are marked; null where that is not wanted. */
+  /** For a system in which executed changes are marked; null if that is turned off. */
   readonly marks?: (port: Port) => ChangeMarks | null;
-  /** Of one that runs CI and holds deployments until they are approved. */
+  /** For a CI system that holds deployments until they are approved. */
   readonly pipelines?: (port: Port) => Pipelines;
-  /** Of one whose workers `resize` sets. */
+  /** For a query engine whose workers `resize` sets. */
   readonly engine?: (port: Port) => QueryEngine;
-  /** Of one in which follow-ups become tickets. */
+  /** For an issue tracker, in which follow-ups become tickets. */
   readonly tracker?: (port: Port) => Tracker;
-  /** Of one in which people are made members for a time. */
+  /** For a system that grants temporary membership. */
   readonly members?: (port: Port) => AccessTarget;
-  /** For the demo and the tests, which load it when they need it. */
+  /** Loads the system's fake, for the demo and the tests. */
   readonly standIn: () => Promise<StandIn<Settings>>;
 }
 
-/** A system of any port and settings, as the list holds it; only the seam calls it, each part with what the others gave. */
+/**
+ * A system with its port and settings types erased, for the list of systems.
+ * Only the code in this folder calls it, and passes each member what the others returned.
+ */
 export interface AnySystem {
   readonly name: string;
   readonly title: string;
@@ -137,9 +142,9 @@ export interface AnySystem {
 export interface System<Port, Settings> extends SystemDefinition<Port, Settings> {
   /** None, until its index.ts lists them. */
   readonly verbs: readonly AnyAction[];
-  /** A verb that only reads there; the seam adds how one of several servers is meant. */
+  /** Defines a read-only verb. The choice among several servers is added to it. */
   readonly read: <P extends Params, F>(verb: SystemRead<Port, P, F>) => AnyAction;
-  /** A verb that asks for a change there, which one of `effects` carries out. */
+  /** Defines a verb that requests a change, which one of `effects` executes. */
   readonly change: <P extends Params, F>(verb: SystemChange<Port, P, F>) => AnyAction;
 }
 

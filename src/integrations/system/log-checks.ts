@@ -1,4 +1,4 @@
-// Asks a log system for lines, counts and patterns, and keeps only those of the place that was asked for.
+// Queries a log system for lines, counts and patterns, and drops results from outside the requested scope.
 import type { Kept, LogLine, LogPattern, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
@@ -12,7 +12,7 @@ interface Search {
 }
 
 export const minuteMs = 60_000;
-/** Where foreign lines fill the answer, the sought ones are looked for among this many. */
+/** If foreign lines fill the result, the query is repeated with this limit. */
 const retryLines = 1_000;
 
 export async function checkedLines(
@@ -32,7 +32,7 @@ export async function checkedLines(
   };
 }
 
-/** Lines can be so long that not even these come: fewer then do, down to the newest alone. */
+/** If the response is too large, retries with fewer lines, down to the newest alone. */
 async function linesThatFit(system: LogSystem, { sought, fields }: Search, maxLines: number) {
   for (let wanted = maxLines; ; wanted = Math.ceil(wanted / 10)) {
     const read = await system.lines(sought, fields, wanted);
@@ -70,7 +70,7 @@ export async function checkedPatterns(
   return { found: found.toSorted((a, b) => b.count - a.count), warnings: [...read.warnings, ...leftOut] };
 }
 
-/** Counts by the time at which each begins, as one for each minute since `fromMs`. */
+/** Sums timestamped counts into one bucket per minute from `fromMs`. */
 function byMinute(
   { fromMs, untilMs }: Pick<Sought, "fromMs" | "untilMs">,
   counts: Iterable<readonly [atMs: number, count: number]>,

@@ -1,4 +1,4 @@
-// In which fields a log system keeps what: the collectors' names for them, or those that the configuration gives.
+// Finds a log system's fields for namespace, pod and level, from the configuration or the usual collector names.
 
 import * as s from "../../core/config/settings.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -41,15 +41,15 @@ const usual = {
   level: ["detected_level", "level", "log.level", "severity_text", "severity"],
 } as const;
 
-/** All names that one of them may have, for servers that are asked about each. */
+/** All candidate field names, for servers that must be asked about each one. */
 export function candidates(named: NamedFields): readonly string[] {
   return [...Object.values(usual).flat(), ...Object.values(named)].flatMap((one) => [one, whole(one)]);
 }
 
-/** Elasticsearch's field beside one that is taken apart into words. */
+/** Elasticsearch's exact-match twin of a tokenized field. */
 const whole = (field: string): string => `${field}.keyword`;
 
-/** Refuses where the server lacks what the configuration names, or anything that says whose a line is. */
+/** Refuses if the server lacks a configured field, or has no namespace or pod field. */
 export function fieldsAmong(title: string, known: ReadonlySet<string>, named: NamedFields): Fields | Refusal {
   const there = (field: string): string | undefined => [field, whole(field)].find((one) => known.has(one));
   const lost = Object.entries(named).find(([, field]) => there(field) === undefined);

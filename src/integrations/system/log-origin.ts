@@ -1,8 +1,8 @@
-// Checks what a log system sends back against the namespace, cluster and pods that were asked for.
+// Checks a log system's results against the namespace, cluster and pods that were requested.
 import type { LogLine, Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "./log-fields.ts";
 
-/** As the server says it; "" where it does not. Never copied from the query. */
+/** Where a line came from, as the server reports it; "" if it does not. Never copied from the query. */
 export interface Origin {
   readonly namespace: string;
   /** The value of the cluster label. */

@@ -1,10 +1,11 @@
-// Rows of validation results stay out of what a log system finds. It finds single lines, so a bare row does not say what it is part of.
+// Hides the data rows of validation results in log search results.
+// A search finds single lines, so a bare row does not show what it is part of.
 
 import { isOfDocument, isOfResult, leftOut } from "../../core/messages/without-rows.ts";
 import type { LogLine, LogSearch, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
-/** Each result has one of them: that of a validation, and that of a checkpoint. */
+/** Every result contains one of these: the first for a validation, the second for a checkpoint. */
 const marks = ["expectation_config", "expectation_type"];
 /** A result may have been printed across the edge of the time that is searched. */
 const marginMs = 60_000;
@@ -33,7 +34,7 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
 
 const keyOf = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
 
-/** Whether a line's pod is known to have printed no result. Only pods with a piece of a document are asked about. */
+/** Returns a test for pods that printed no validation result. Only pods with a document fragment are checked. */
 async function clearPods(logs: LogSearch, sought: Sought, lines: readonly LogLine[]) {
   const pieces = lines.filter(({ text }) => isOfDocument(text));
   if (pieces.length === 0 || (await hasNoResult(logs, sought))) return () => true;
@@ -47,7 +48,7 @@ async function clearPods(logs: LogSearch, sought: Sought, lines: readonly LogLin
   return (line: LogLine) => clear.has(keyOf(line));
 }
 
-/** Not so where the server does not say. */
+/** False if the server gives no clear answer. */
 async function hasNoResult(logs: LogSearch, { fromMs, untilMs, ...place }: Sought): Promise<boolean> {
   const around = { ...place, level: null, fromMs: fromMs - marginMs, untilMs: untilMs + marginMs };
   const found = await Promise.all(marks.map((text) => logs.lines({ ...around, text }, 1)));

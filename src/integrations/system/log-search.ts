@@ -1,4 +1,4 @@
-// What all log systems share: the fields are asked for once, and all that comes back is checked against the namespace and cluster.
+// The log search that all log systems share: discovers fields once, and checks results for namespace and cluster.
 import type { LogLevel, LogSearch, Sought } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkedCounts, checkedLines, checkedPatterns } from "./log-checks.ts";
@@ -55,7 +55,7 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
   };
 }
 
-/** A minute of which no server has lines: it costs nothing to look there. */
+/** A query for a minute in which no server has lines, so it costs nothing. */
 export const nothing: Sought = {
   text: "",
   level: null,
@@ -79,7 +79,7 @@ function whyNot({ namespace, pods }: Sought): Refusal | null {
 const worst = ["fatal", "critical", "crit", "panic", "alert", "emergency", "emerg"];
 const levels = { error: ["error", "err", ...worst], warn: ["warn", "warning"], info: ["info", "notice"] } as const;
 
-/** As programs write this level and all worse ones. */
+/** The spellings that programs use for this level and all more severe ones. */
 export function levelWords(level: LogLevel): readonly string[] {
   const words = [...levels.error, ...(level === "error" ? [] : levels.warn), ...(level === "info" ? levels.info : [])];
   return words.flatMap((word) => [word, word.toUpperCase(), `${word[0]?.toUpperCase()}${word.slice(1)}`]);

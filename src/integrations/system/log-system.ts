@@ -6,18 +6,18 @@ import type { Origin } from "./log-origin.ts";
 
 /** Lines counted together. */
 export interface CountedGroup {
-  /** Of the group, or else of some of its lines. */
+  /** The group's origin, or else that of some of its lines. */
   readonly origins: readonly Origin[];
   readonly counts: readonly (readonly [atMs: number, count: number])[];
 }
 
 type Answer<Of> = Kept<readonly Of[]> | Refusal;
 
-/** One log system: it writes the query, in which only `sought.text` is a person's. */
+/** The adapter of one log system. It builds the query, in which only `sought.text` is user input. */
 export interface LogSystem {
   /** For people. */
   readonly title: string;
-  /** Of lines that are not old. */
+  /** The field names in recent lines. */
   fieldNames(named: NamedFields): Promise<readonly string[] | Refusal>;
   lines(sought: Sought, fields: Fields, most: number): Promise<Answer<LogLine & Origin>>;
   perMinute(sought: Sought, fields: Fields): Promise<Answer<CountedGroup>>;

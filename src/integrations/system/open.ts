@@ -1,4 +1,4 @@
-// Every outside system that the configuration names, opened: its address, credential and certificates in one place.
+// Opens a client for every configured outside system, with its URL, credential and certificates.
 
 import { emptyScope, viewOf } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
@@ -25,9 +25,9 @@ import { serversOf } from "./section.ts";
 
 export interface OpenedInstance extends SystemInstance {
   readonly system: string;
-  /** For the admin. */
+  /** Its name in messages to the admin. */
   readonly called: string;
-  /** null when all is well with it. Changes nothing. */
+  /** The health check: null if the server is healthy. Changes nothing. */
   readonly examine: () => Promise<Refusal | null>;
   readonly isExamined: boolean;
   readonly effects: EffectSystem | null;
@@ -40,7 +40,7 @@ export interface OpenedInstance extends SystemInstance {
   readonly pages: Pages | null;
   readonly marks: ChangeMarks | null;
   readonly tracker: Tracker | null;
-  /** Of one that keeps a connection. */
+  /** Present if the client holds a connection. */
   readonly close?: () => Promise<void>;
 }
 
@@ -50,10 +50,10 @@ export interface OpenedSystems extends Systems {
   readonly effects: Effects;
 }
 
-/** Secrets by the environment variables that the configuration names. */
+/** Looks up a secret by the name of its environment variable. */
 export type Named = (name: string) => string | undefined;
 
-/** Calls nothing yet. Throws when a variable that is named is not set, or a file cannot be read, naming both. */
+/** Makes no call. Throws, naming the server and the culprit, if a variable is not set or a file can't be read. */
 export function openSystems(
   systems: readonly ListedSystem[],
   config: Config,
@@ -138,7 +138,7 @@ function brokerAddressOf(configured: Configured<unknown>, named: Named): BrokerA
 
 export type Credentials = Pick<AnySystem, "headers" | "authorization" | "hasSecretAddress">;
 
-/** The client of one server, with all that it is asked with. */
+/** The JSON client of one server, with its headers, credential and certificates. */
 export function apiOf(
   { headers = { accept: "application/json" }, authorization = (token) => `Bearer ${token}`, ...more }: Credentials,
   configured: Configured<unknown>,
@@ -147,10 +147,10 @@ export function apiOf(
   const { title, called, caFile, privateAddresses } = configured;
   const { base, token, secrets } = filledIn(configured, named);
   const credential = token === null ? null : authorization(token);
-  // Some systems want it encoded, and may send that back.
+  // Some systems take the token encoded, and may echo that form.
   if (credential !== null) secrets.push(credential.slice(credential.indexOf(" ") + 1));
   if (more.hasSecretAddress === true) secrets.push(new URL(base).pathname);
-  // A port is no secret, and its digits stand in many a number.
+  // A port is no secret, and its digits appear in many other numbers.
   const { port } = new URL(base);
   return new JsonApi({
     ...{ system: title, base, privateAddresses, secrets: secrets.filter((one) => one !== port) },
@@ -159,7 +159,7 @@ export function apiOf(
   });
 }
 
-/** Its address and token, with every value that came from the environment. */
+/** Returns the URL and the token, and all values that came from the environment as secrets. */
 function filledIn({ called, url, tokenEnv }: Configured<unknown>, named: Named) {
   const secrets: string[] = [];
   const secretIn = (variable: string): string => {
@@ -169,12 +169,12 @@ function filledIn({ called, url, tokenEnv }: Configured<unknown>, named: Named) 
     return value;
   };
   const token = tokenEnv === null ? null : secretIn(tokenEnv);
-  // What stands in a header must not begin another one.
+  // The token must not be able to start another header.
   if (token !== null && !/^[\x21-\x7e]+$/.test(token))
     throw new Error(`${tokenEnv}, of the ${called}, has characters that no token has.`);
   const base = url.replaceAll(/\$\{([A-Z][A-Z0-9_]*)\}/g, (_whole, variable: string) => {
     const value = secretIn(variable);
-    // What stands in an address must not lead to another host.
+    // A substituted value must not be able to change the host.
     if (!/^[A-Za-z0-9._~%/=-]+$/.test(value))
       throw new Error(`${variable}, of the ${called}, has characters that an address cannot hold.`);
     return value;

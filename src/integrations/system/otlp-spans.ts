@@ -1,4 +1,5 @@
-// Spans in OpenTelemetry's JSON. Source: opentelemetry.io/docs/specs/otlp, “JSON Protobuf Encoding”.
+// Parses spans from OpenTelemetry's JSON format.
+// Source: opentelemetry.io/docs/specs/otlp, “JSON Protobuf Encoding”.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KeptSpan } from "./trace-spans.ts";
 

@@ -1,4 +1,4 @@
-// An outside system that is reached over NATS instead of HTTPS. All else about it is as for the others.
+// Defines an outside system that is reached over NATS instead of HTTPS.
 
 import type { Broker } from "../../core/ports/broker.ts";
 import type { Params } from "../../core/verbs/params.ts";
@@ -12,19 +12,19 @@ export interface Connected {
   readonly title: string;
 }
 
-/** A broker in memory, with whatever serves on it. */
+/** An in-memory broker, with the fake services that run on it. */
 export interface NatsStandIn {
   readonly broker: Broker;
   stop(): Promise<void>;
 }
 
 export interface NatsSystem extends Omit<AnySystem, "open" | "standIn"> {
-  /** Calls nothing. The seam closes the broker. */
+  /** Makes no call. `closeSystems` closes the broker. */
   openOverNats(connected: Connected): unknown;
   natsStandIn(): Promise<NatsStandIn>;
 }
 
-/** As the list of systems holds them. */
+/** An entry in the list of systems. */
 export type ListedSystem = AnySystem | NatsSystem;
 
 export const isOverNats = (system: object): system is NatsSystem => "openOverNats" in system;

@@ -1,4 +1,4 @@
-// A verb that only reads in an outside system, as the action that dispatch knows.
+// Turns the definition of a verb that reads from an outside system into an action for dispatch.
 
 import { waitingFor } from "../../core/async/waiting.ts";
 import type { Message } from "../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// The last hour of the sample shop's logs, for stand-ins: its newest checkout can't start, and says why.
+// Generates the last hour of the sample shop's logs, for fakes. Its newest checkout crashes, and logs why.
 import type { StandInCall } from "./stand-in.ts";
 
 export interface SampleLine {
@@ -13,7 +13,7 @@ export interface SampleLine {
 export const sampleCluster = "prod-eu-1";
 
 const minuteMs = 60_000;
-/** So many minutes before the end. */
+/** How many minutes before the end the sample begins. */
 const begins = 60;
 const usually = 22;
 
@@ -22,7 +22,7 @@ const crashing = ["checkout-7c9d5f6b8b-h5z9w", "checkout-7c9d5f6b8b-q8rtj"];
 
 type Said = Omit<SampleLine, "atMs" | "namespace"> & { readonly namespace?: string };
 
-/** `released` and `mended`: so many minutes before the end. */
+/** `released` and `fixed` are in minutes before the end. */
 function saidIn(minute: number, released: number, mended: number): readonly Said[] {
   const ms = 3 + ((minute * 7) % 23);
   const served = running.map((pod) => ({ pod, level: "info", text: `order ${9_000 - minute} placed in ${ms} ms` }));

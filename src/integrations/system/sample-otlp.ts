@@ -1,8 +1,8 @@
-// A sample span in OpenTelemetry's JSON, for the stand-ins of systems that answer in it.
+// Formats a sample span as OpenTelemetry JSON, for the fakes of trace systems.
 import { sampleCluster } from "./sample-logs.ts";
 import type { SampleSpan } from "./sample-traces.ts";
 
-/** How a server writes what differs from one to the other. */
+/** The parts of the format that differ between servers. */
 export interface OtlpWriting {
   readonly id: (hex: string) => string;
   readonly failed: unknown;

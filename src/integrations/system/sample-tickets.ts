@@ -1,4 +1,4 @@
-// What the stand-ins of trackers keep.
+// The ticket store that the fakes of issue trackers share.
 
 import type { TrackerSettings } from "../../core/config/tracker.ts";
 import type { Json } from "../../core/json/json.ts";
@@ -14,7 +14,7 @@ export interface KeptTicket {
 
 export interface TrackerStandIn extends StandIn<TrackerSettings> {
   readonly tickets: KeptTicket[];
-  /** How many tickets the rate limit allows, and how many of them search knows. */
+  /** How many tickets the rate limit allows, and how many the search has indexed. */
   readonly limits: { created: number; indexed: number };
 }
 

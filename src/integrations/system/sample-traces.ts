@@ -1,4 +1,4 @@
-// Made-up traces of the sample shop, for stand-ins: one each minute until the end of the time that is asked about.
+// Generates traces of the sample shop for fakes: one for each minute of the requested time range.
 import { sampleCluster } from "./sample-logs.ts";
 import type { StandInCall } from "./stand-in.ts";
 
@@ -63,7 +63,7 @@ function brokenOrder(minute: number): MadeUp {
   return { ...order(ms + 20, [handshake]), hasFailed: true };
 }
 
-/** Where the sample cluster tells its trouble, a third of the orders fail while it lasts, as in the metrics, and nothing else does. */
+/** During the sample cluster's outage a third of the orders fail, as in the metrics, and nothing else does. */
 function requestAt(minute: number, startMs: number, trouble: StandInCall["trouble"]): MadeUp {
   const usual = special.get(minute) ?? quick(minute);
   if (trouble === undefined) return usual;
@@ -104,7 +104,7 @@ export function isLike(
   );
 }
 
-/** Those with a span that is all that was asked for, as servers search. */
+/** The traces in which one span meets all criteria, as real servers search. */
 export function tracesLike(asked: AskedTraces): readonly SampleSpan[][] {
   return sampleTraces(asked)
     .filter((trace) => trace.some((span) => isLike(span, asked)))

@@ -1,4 +1,4 @@
-// An on-call schedule of the configuration as a server of the system that keeps it.
+// Converts the configuration's on-call schedules into servers of the system that hosts them.
 import type { Config, ScheduleConfig } from "../../core/config/config.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -7,7 +7,7 @@ import type { Configured } from "./define.ts";
 type Kept = Exclude<ScheduleConfig, { readonly kind: "static" }>;
 type Schedule<Kind> = Extract<Kept, { readonly kind: Kind }>;
 
-/** Of one kind, with what is this system's alone. */
+/** Selects the schedules of one kind. `read` adds the URL, token and settings that are specific to the system. */
 export function schedules<Kind extends Kept["kind"], Settings>(
   kind: Kind,
   read: (schedule: Schedule<Kind>) => Pick<Configured<Settings>, "url" | "tokenEnv" | "settings">,
@@ -21,7 +21,7 @@ export function schedules<Kind extends Kept["kind"], Settings>(
     });
 }
 
-/** Whatever time is asked about, it must answer. */
+/** The health check of a schedule: it must answer for any time range. */
 export async function examineShifts(source: ShiftSource): Promise<Refusal | null> {
   const shifts = await source.between(0, 1);
   return isRefusal(shifts) ? shifts : null;

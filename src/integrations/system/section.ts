@@ -1,4 +1,4 @@
-// A system's section of the configuration: a list of its servers, each with what all servers have and what is the system's own.
+// Builds and reads an outside system's configuration section: a list of servers with common and own settings.
 import { clusterFieldKeys, clusterLabelKeys, scopeOf } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
@@ -61,7 +61,7 @@ function serverOf(system: Sectioned) {
 
 export const takesClusterLabel = (system: Sectioned): boolean => "clusterLabel" in serverOf(system).properties;
 
-/** Its changes need approval where changes are made there. */
+/** Edits of the section need approval if the bot can make changes in that system. */
 export function sectionOf(system: Sectioned): s.Section {
   const { name: key, title, settings, effects } = system;
   const base = serverOf(system);
@@ -75,7 +75,7 @@ export function sectionOf(system: Sectioned): s.Section {
   return { name: key, setting: servers, isCountersigned: effects !== undefined };
 }
 
-/** Of a file that was let through. Throws for a cluster that is not configured, naming it. */
+/** Reads the servers from a validated file. Throws for a cluster that is not configured, naming it. */
 export function serversOf(system: Sectioned, { file, clusters }: Config): readonly Configured<unknown>[] {
   return listAt(file, system.name).map((written) => {
     const { allowPrivateNetwork, tokenEnv = null, caFile = null, ...read } = s.readSetting(serverOf(system), written);

@@ -1,4 +1,4 @@
-// What stands in for an outside system in the demo and in tests: answers to calls, as its documentation has them.
+// The interface of a fake outside system, which answers HTTP calls in the demo and in tests.
 
 export interface StandInCall {
   readonly method: string;
@@ -9,7 +9,9 @@ export interface StandInCall {
   readonly body: unknown;
   /** The time of the call. Default: the machine's. */
   readonly nowMs?: number;
-  /** When the sample cluster's checkout was broken, `untilMs` null: it still is. Absent where there is no such cluster. */
+  /**
+   * When the sample cluster's checkout was broken; `untilMs` is null if it still is. Absent without a sample cluster.
+   */
   readonly trouble?: {
     readonly fromMs: number;
     readonly untilMs: number | null;
@@ -25,13 +27,13 @@ export interface StandInAnswer {
   readonly headers?: Readonly<Record<string, string>>;
   /** Sent as JSON. */
   readonly body?: unknown;
-  /** Sent as it is, in place of it. */
+  /** Sent unchanged, instead of `body`. */
   readonly text?: string;
 }
 
 export interface StandIn<Settings = undefined> {
-  /** Whoever serves it sees to TLS and to the credential. */
+  /** The server that hosts the fake handles TLS and the credential. */
   readonly answer: (call: StandInCall) => StandInAnswer;
-  /** That fit what it holds. */
+  /** Settings that match the fake's data. */
   readonly settings: Settings;
 }

@@ -1,4 +1,4 @@
-// The address that people open traces at, where the bot reaches the server by another one.
+// The setting for the URL at which people open traces, if the bot reaches the server at another one.
 import * as s from "../../core/config/settings.ts";
 
 export const pageAddress = s.kind<string>({ type: "string", pattern: "^https?://[^ @?#]{1,300}$" });

@@ -1,4 +1,5 @@
-// What all trace systems share: none of them sorts by duration, so each is asked for ever slower traces, and sorted here.
+// Finds failed and slow traces in any trace system.
+// None sorts by duration, so each is asked for ever slower traces, which are sorted here.
 import type { Kept } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, SoughtTraces, TraceSearch } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -8,25 +9,25 @@ import { isReadable, type KeptSpan, namespaceKey, type Trace, tracesOf } from ".
 export interface WantedTraces extends SoughtTraces {
   /** The attributes that a span of the service must have: its namespace and its cluster. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Only those in which a span of the service took so long; 0: any. */
+  /** Only traces in which a span of the service took at least this long; 0 for any. */
   readonly leastMs: number;
   /** Only those in which a span of the service failed. */
   readonly isFailed: boolean;
-  /** The newest so many. */
+  /** The most traces to return, newest first. */
   readonly most: number;
 }
 
-/** One trace system: it writes the query. */
+/** The adapter of one trace system. It builds the query. */
 export interface TraceSystem {
   /** For people. */
   readonly title: string;
   services(): Promise<readonly string[] | Refusal>;
-  /** All that it gives of the traces; it may give some that do not fit. */
+  /** Returns all spans that the system gives. Some may not match the query. */
   search(wanted: WantedTraces): Promise<Kept<readonly KeptSpan[]> | Refusal>;
-  /** Where a search gives only the spans that fit: the others of one trace. */
+  /** For systems whose search returns only the matching spans: fetches one whole trace. */
   whole?(id: string): Promise<Kept<readonly KeptSpan[]> | Refusal>;
   page(trace: Trace): string | null;
-  /** How it writes names, where not as they were sent to it. */
+  /** Converts a name to the system's own spelling, if it changes names. */
   named?(name: string): string;
 }
 
@@ -35,7 +36,7 @@ const searchMost = 40;
 const searchesMost = 5;
 
 interface Read extends Kept<readonly Trace[]> {
-  /** Whether no other can have been missed. */
+  /** Whether the result is certainly complete. */
   readonly isAll: boolean;
 }
 
@@ -132,7 +133,7 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
   );
 }
 
-/** Traces can be so long that not all of them come: fewer then do, down to the newest alone. */
+/** If the response is too large, retries with fewer traces, down to the newest alone. */
 async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "most">): Promise<Read | Refusal> {
   for (let most = searchMost; ; most = Math.ceil(most / 10)) {
     const answer = await system.search({ ...wanted, most });

@@ -1,7 +1,7 @@
-// What in a trace failed or took longest, whichever system has kept it.
+// Finds the span that failed or took longest in a trace, for any trace system.
 import type { FoundTrace, SoughtTraces, Span } from "../../core/ports/trace-search.ts";
 
-/** As a trace system gives it. */
+/** A span as a trace system returns it. */
 export interface KeptSpan extends Span {
   readonly traceId: string;
   readonly id: string;
@@ -12,7 +12,7 @@ export interface KeptSpan extends Span {
 
 export type Trace = Omit<FoundTrace, "page">;
 
-/** The attribute or tag that says whose a span is. */
+/** The attribute or tag that holds a span's namespace. */
 export const namespaceKey = "k8s.namespace.name";
 
 type Wanted = Pick<SoughtTraces, "service" | "operation" | "namespace" | "cluster">;
@@ -35,7 +35,7 @@ export function tracesOf(spans: readonly KeptSpan[], wanted: Wanted): readonly T
 
 function causeOf(span: KeptSpan, all: readonly KeptSpan[]): KeptSpan {
   const below = Map.groupBy(all, ({ parentId }) => parentId);
-  // A span that stands below itself is wrong data, and must not keep us here.
+  // A span that is its own ancestor is bad data, and must not cause an endless loop.
   const seen = new Set<KeptSpan>();
   let cause = span;
   for (let next: KeptSpan | undefined = span; next !== undefined && !seen.has(next); ) {

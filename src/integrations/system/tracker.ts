@@ -1,4 +1,4 @@
-// What issue trackers share: their place in the configuration, text that stays text, and how answers are read.
+// Shared code of the issue trackers: their configuration, escaping of ticket text, and reading of responses.
 
 import type { Config } from "../../core/config/config.ts";
 import type { TrackerSettings } from "../../core/config/tracker.ts";

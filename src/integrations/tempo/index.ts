@@ -1,2 +1,2 @@
-// Tempo, which `traces` asks.
+// Exports the Tempo integration, a source for `traces`.
 export { system as tempo } from "./system.ts";

@@ -1,14 +1,14 @@
-// What is sought, in TraceQL. Source: grafana.com/docs/tempo/latest/traceql.
+// Builds the TraceQL query for a trace search. Source: grafana.com/docs/tempo/latest/traceql.
 import type { WantedTraces } from "../system/trace-search.ts";
 
-/** In quotes a text is nothing but text; no other escapes are known there, and no line may end. */
+/** Quoted, a text cannot be read as syntax. TraceQL knows no other escapes and allows no line breaks. */
 const quoted = (text: string): string =>
   `"${text
     .toWellFormed()
     .replaceAll(/\p{Cc}/gu, " ")
     .replaceAll(/[\\"]/g, "\\$&")}"`;
 
-/** All of it is asked of one span. Those that failed are asked for apart: the answer does not tell them. */
+/** All conditions apply to one span. Failed spans are queried separately, because the answer does not mark them. */
 export function queryOf({ service, operation, attributes, leastMs, isFailed }: WantedTraces): string {
   const conditions = [
     `resource.service.name=${quoted(service)}`,
@@ -17,6 +17,6 @@ export function queryOf({ service, operation, attributes, leastMs, isFailed }: W
     isFailed ? "status=error" : "status!=error",
     ...(leastMs === 0 ? [] : [`duration>=${Math.floor(leastMs * 1_000)}us`]),
   ];
-  // Else it stops at the first that it finds.
+  // Without `most_recent`, Tempo stops at the first matches.
   return `{${conditions.join(" && ")}} with (most_recent=true)`;
 }

@@ -1,11 +1,11 @@
-// A Tempo with the sample shop's traces. It reads so much of TraceQL as the bot writes.
+// A fake Tempo with the sample shop's traces. It understands only the TraceQL that the bot writes.
 import { resourceSpansOf, sampleAttributes } from "../system/sample-otlp.ts";
 import { isLike, type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 
 export const standIn: StandIn<{ readonly datasource: string }> = { settings: { datasource: "tempo" }, answer };
 
-/** Whole ones by their ids, once a search has found them. */
+/** Complete traces by id, once a search has found them. */
 const found = new Map<string, readonly SampleSpan[]>();
 
 function answer({ path, query, trouble }: StandInCall): StandInAnswer {
@@ -38,7 +38,7 @@ function answer({ path, query, trouble }: StandInCall): StandInAnswer {
   return { status: 200, body: { ...(traces.length === 0 ? {} : { traces }), metrics } };
 }
 
-/** By their names and signs; null where it is no query. */
+/** Returns the conditions by name and operator; null for an invalid query. */
 function conditionsIn(query: string): ReadonlyMap<string, string> | null {
   const one = String.raw`[\w.]+(?:!=|>=|=)(?:"(?:[^"\\]|\\["\\])*"|\w+)`;
   const [, inner] = new RegExp(`^\\{(${one}(?: && ${one})*)\\} with \\(most_recent=true\\)$`, "u").exec(query) ?? [];

@@ -1,4 +1,5 @@
-// Tempo as the bot knows it. Source: grafana.com/docs/tempo/latest/api_docs and its “TraceQL”.
+// Defines Tempo as a trace source: settings and API client.
+// Source: grafana.com/docs/tempo/latest/api_docs and its “TraceQL”.
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -39,7 +40,7 @@ export const system = defineSystem<Traces, Settings>({
   standIn: async () => (await import("./stand-in.ts")).standIn,
 });
 
-/** Of each trace: enough to find the longest that fits. */
+/** The limit per trace: enough to find the longest matching span. */
 const spansMost = "20";
 
 function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceSystem {
@@ -58,7 +59,7 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
       const times = { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
       const answer = await read("search", { q: queryOf(wanted), ...times, limit: String(most), spss: spansMost });
       if (isRefusal(answer)) return answer;
-      // Without a trace it has no list of them.
+      // Tempo omits the list if it found no trace.
       if ((at(answer, "traces") ?? at(answer, "metrics")) === undefined)
         return api.unreachable("its answer is not understood");
       const traces = listAt(answer, "traces");
@@ -70,7 +71,7 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
       if (isRefusal(answer)) return answer;
       const isPart = answer !== null && textAt(answer, "status") === "PARTIAL";
       return {
-        // There the ids are written in another way.
+        // This API encodes the ids differently.
         found: spansIn(listAt(answer ?? {}, "trace", "resourceSpans")).map((span) => ({ ...span, traceId: id })),
         warnings: isPart ? [`${api.system} gave only a part of the trace ${id}.`] : [],
       };

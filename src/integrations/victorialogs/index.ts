@@ -1,2 +1,2 @@
-// VictoriaLogs, which `search` asks.
+// Exports the VictoriaLogs integration, a log source for `search`.
 export { system as victorialogs } from "./system.ts";

@@ -1,12 +1,12 @@
-// What is sought, in LogsQL. Source: docs.victoriametrics.com/victorialogs/logsql.
+// Builds the LogsQL query for a log search. Source: docs.victoriametrics.com/victorialogs/logsql.
 import type { Sought } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
 import { levelWords } from "../system/log-search.ts";
 
-/** In quotes a text is nothing but text; the server refuses half a character. */
+/** Quoted, a text cannot be read as syntax. The server refuses half a character. */
 const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
-/** What people wrote stands in one phrase; the namespace is no part of the query, see `confined`. */
+/** Typed text becomes one phrase. The namespace is not part of the query; see `scopeFilters`. */
 export function filterOf({ text, level, pods }: Sought, fields: Fields): string {
   const words = level === null ? [] : levelWords(level).map(quoted);
   const filters = [

@@ -1,4 +1,5 @@
-// So much of LogsQL as the bot writes: filters one after the other, `or` in brackets, and pipes. Anything else is refused as the server does.
+// Parses the LogsQL that the bot writes, for the fake VictoriaLogs: filters, `or` in brackets, and pipes.
+// Anything else is refused as the server does.
 
 export type Row = Readonly<Record<string, string>>;
 
@@ -10,7 +11,7 @@ export interface ReadQuery {
 
 type Filter = ReadQuery["fits"];
 
-/** Throws with the server's sentence. */
+/** Throws with the server's error message. */
 export function readQuery(query: string): ReadQuery {
   const tokens = query.match(/"(?:[^"\\]|\\.)*"|[\w.@/-]+|\S/g) ?? [];
   let next = 0;

@@ -1,4 +1,4 @@
-// A VictoriaLogs that keeps the last hour of the sample shop's logs, as Vector sends them.
+// A fake VictoriaLogs with the last hour of the sample shop's logs, as Vector sends them.
 import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";
 import { type Row, readQuery } from "./stand-in-query.ts";

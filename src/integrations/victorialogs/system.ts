@@ -1,4 +1,5 @@
-// VictoriaLogs as the bot knows it. Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
+// Defines VictoriaLogs as a log source: settings and API client.
+// Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
 
 import { timeSlices } from "../../core/async/turns.ts";
 import * as s from "../../core/config/settings.ts";
@@ -50,7 +51,7 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
   return {
     title: api.system,
     async fieldNames() {
-      // The last hour is read quickly; whoever looks for what ended all logs needs more.
+      // The last hour is quick to read. The longer range is for the case that all logs have stopped.
       for (const start of ["1h", "7d"]) {
         const rows = await read("field_names", { query: "*", start, timeout });
         if (isRefusal(rows)) return rows;
@@ -103,7 +104,7 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
 const quotedFields = (names: readonly string[]): readonly string[] =>
   [...new Set(names)].map((name) => JSON.stringify(name));
 
-/** It answers with all or with an error. */
+/** VictoriaLogs returns a complete result or an error. */
 const whole = <T>(found: T): Kept<T> => ({ found, warnings: [] });
 
 function countsOf(series: Json): readonly (readonly [number, number])[] {

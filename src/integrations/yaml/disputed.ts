@@ -1,4 +1,4 @@
-// Texts that kubectl takes otherwise than the parser, without a word from either: refused, with what to type instead.
+// Refuses YAML that kubectl and the parser would silently read differently, and says what to write instead.
 import { isPair, isScalar, type Scalar, type YAMLMap, type YAMLSeq } from "yaml";
 import { sourceOf } from "./scalar.ts";
 import { type Spot, unreadable } from "./wrong.ts";

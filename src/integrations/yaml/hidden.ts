@@ -1,4 +1,4 @@
-// Characters that people cannot see and that change what they read.
+// Finds invisible characters in a manifest's text, which could mislead the people who read it.
 
 /** Controls, formats (zero-width and bidirectional ones, CVE-2021-42574), lone surrogates, line and paragraph separators. */
 const hidden = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;

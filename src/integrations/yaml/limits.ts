@@ -1,4 +1,4 @@
-// How much a manifest may be.
+// Limits on the size, depth and parsing time of a manifest.
 import type { Config } from "../../core/config/config.ts";
 
 export interface ManifestLimits {
@@ -10,7 +10,7 @@ export interface ManifestLimits {
   readonly aliases: number;
   /** Values after all aliases are written out; a longer document may have as many as it has characters. */
   readonly nodes: number;
-  /** From when the worker takes the text, for each half a megabyte of it. */
+  /** The parsing time for each half megabyte, counted from when the worker gets the text. */
   readonly deadlineMs: number;
 }
 
@@ -29,7 +29,7 @@ export function manifestLimits({ limits }: Pick<Config, "limits">): Pick<Manifes
   return { bytes: limits.manifestBytes, documents: limits.manifestObjects };
 }
 
-/** What counts of a text for `bytes`. */
+/** The size that counts against `bytes`: the text without its indentation. */
 export function weightOf(text: string): number {
   let indentation = 0;
   for (const [spaces] of text.matchAll(/^[ \t]+/gm)) indentation += spaces.length;

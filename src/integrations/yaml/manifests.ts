@@ -1,4 +1,4 @@
-// The Manifests port: a worker thread with a deadline, one text after another.
+// Implements the Manifests port: parses one text at a time in a worker thread, with a deadline.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
@@ -53,7 +53,7 @@ export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifest
 function startWorker(): Worker {
   const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
   const worker = new Worker(new URL(file, import.meta.url), {
-    // A document needs some 60 times its size, and clusters take none above 3 MB; this is the wall behind the other limits.
+    // A document needs some 60 times its size, and clusters accept none above 3 MB. This backs up the other limits.
     resourceLimits: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 32, stackSizeMb: 4 },
     env: threadEnv(),
   });

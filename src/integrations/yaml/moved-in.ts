@@ -1,4 +1,5 @@
-// Lines within quotes and brackets, moved in: go-yaml ignores their indentation, the parser wants it deeper than the key's.
+// Indents the continuation lines inside YAML quotes and brackets, so that the parser accepts what kubectl does.
+// go-yaml ignores their indentation; the parser wants it deeper than the key's.
 import { Lexer } from "yaml";
 import type { Piece } from "./split.ts";
 import { lost } from "./wrong.ts";
@@ -8,7 +9,7 @@ export function movedIn(piece: Piece): string {
   let [before, rest, last] = ["", piece.text, -1];
   for (;;) {
     const start = firstCut(rest);
-    // What is cut although it was moved is wrong in another way, and the parser says in which.
+    // If it is still cut after indenting, it has another error, which the parser reports.
     if (start === null || before.length + start === last) return before + rest;
     const end = endOf(rest, start);
     if (end === null) throw unclosed(rest[start] ?? "", before + rest.slice(0, start), piece);

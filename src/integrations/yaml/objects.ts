@@ -1,4 +1,4 @@
-// Documents → Kubernetes objects: lists taken apart, each one complete and named in visible characters.
+// Turns parsed YAML documents into Kubernetes objects: expands lists, and checks the required fields and names.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { ManifestDocument, ReadAs } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -15,7 +15,7 @@ interface Part {
   readonly where: string;
 }
 
-/** With the way back to what was typed. */
+/** A document that can map a path back to its source line. */
 export interface Located extends ManifestDocument {
   readonly lineAt: (path: Path) => number | null;
 }
@@ -61,7 +61,7 @@ function objectsIn(value: Json, { read, path }: Part, index: number): readonly L
   return [{ index, line, content: value, lineAt, ...(readAs.length === 0 ? {} : { readAs }) }];
 }
 
-/** A Secret's values are not told, in whatever spelling. */
+/** The values that YAML reads differently from how they were typed. A Secret's are never shown. */
 function readOtherwise({ kind }: JsonObject, { read, path }: Part): readonly ReadAs[] {
   if (kind === "Secret") return [];
   return read.otherwise

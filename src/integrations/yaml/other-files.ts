@@ -1,4 +1,4 @@
-// Files that stand beside manifests and are none: named as what they are, with the command that makes manifests of them.
+// Recognizes files that are mistaken for manifests (kustomization, Chart.yaml, Compose, kubeconfig), with a hint.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 

@@ -1,4 +1,4 @@
-// A manifest's text → Kubernetes objects; runs in the worker.
+// Parses a manifest's text into Kubernetes objects. Runs in the worker thread.
 import type { ManifestDocument, ReadWay } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { stepsOf } from "../../kubernetes/field-path.ts";
@@ -7,7 +7,7 @@ import { asMap, type Located, takeApart } from "./objects.ts";
 import { readDocuments } from "./read.ts";
 import { Unreadable } from "./wrong.ts";
 
-/** Pure. What kubectl reads is read as kubectl does; refused is what it refuses, and what the API server takes otherwise. */
+/** Pure. Reads YAML as kubectl does. Refuses what kubectl refuses, and what the API server would read differently. */
 export function parseManifest(
   text: string,
   limits: ManifestLimits,
@@ -22,7 +22,7 @@ export function parseManifest(
   }
 }
 
-/** Pure. Of a text that was read before: where each field of one of its documents stands. */
+/** Pure. Returns the line of each field in one document of a text that was parsed before. */
 export function linesOf(text: string, limits: ManifestLimits, { index, fields }: Asked): readonly (number | null)[] {
   const read = objectsIn(text, limits);
   const document = isRefusal(read) ? undefined : read[index - 1];

@@ -1,4 +1,4 @@
-// What the parser of YAML says, in words for people who know keys, texts and lists.
+// Translates the YAML parser's error messages into plain language.
 
 type Words = readonly [says: string, hint?: string];
 
@@ -12,7 +12,7 @@ const plain: readonly (readonly [RegExp, Words])[] = [
   [/^Block collections are not allowed/, ["a key or a list stands within brackets that are still open"]],
 ];
 
-/** The parser's own words where there are no better ones. */
+/** Falls back to the parser's own message. */
 export function plainWords(message: string): Words {
   const found = plain.find(([begins]) => begins.test(message));
   if (found !== undefined) return found[1];

@@ -1,6 +1,7 @@
-// What a plain word of YAML means to kubectl and the API server: the rules of go-yaml v2, which sigs.k8s.io/yaml reads with.
+// Resolves an unquoted YAML scalar as kubectl and the API server do.
+// These are the rules of go-yaml v2, which sigs.k8s.io/yaml uses.
 
-/** A whole number comes as BigInt, so that none is rounded before somebody has looked at it. */
+/** An integer is a BigInt, so that it is not rounded before it is checked. */
 export type PlainValue = null | boolean | number | bigint | string;
 
 const words: ReadonlyMap<string, PlainValue> = new Map(

@@ -1,4 +1,4 @@
-// A manifest's text → the values of its documents, as kubectl reads them.
+// Parses a manifest's text into the values of its YAML documents, as kubectl reads them.
 import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "yaml";
 import { causeNear, type Found } from "../../core/text/yaml-causes.ts";
 import type { ManifestLimits } from "./limits.ts";
@@ -17,7 +17,7 @@ export function* readDocuments(text: string, limits: ManifestLimits): Iterable<R
   }
 }
 
-/** Copied out of a chat or a README with the marks of its code block; its lines keep their numbers. */
+/** Removes the code fence of a text that was copied from a chat or a README. Line numbers stay the same. */
 function withoutFence(text: string): string {
   const [, before = "", , inside, after = ""] = /^(\s*)(```[^\n`]*)(\n[\s\S]*\n)```(\s*)$/.exec(text) ?? [];
   return inside === undefined || inside.includes("\n```") ? text : `${before}${inside}${after}`;

@@ -1,4 +1,4 @@
-// One value or key of a parsed document, as kubectl takes it; what JSON or Kubernetes cannot hold is refused.
+// Converts one YAML value or key as kubectl does, and refuses what JSON or Kubernetes can't hold.
 import type { Scalar } from "yaml";
 import type { Json } from "../../core/json/json.ts";
 import { hiddenCharacter } from "./hidden.ts";

@@ -1,4 +1,4 @@
-// A manifest's text taken apart into documents, where kubectl does: at lines that begin with `---`, or after each object of JSON.
+// Splits a manifest's text into documents as kubectl does: at `---` lines, or after each JSON object.
 import { hiddenCharacter } from "./hidden.ts";
 import { unreadable } from "./wrong.ts";
 

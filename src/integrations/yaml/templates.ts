@@ -1,4 +1,4 @@
-// Templates that nobody has filled in yet: named as what they are, with the command that fills them in.
+// Detects unrendered templates (Helm, Jinja, ERB, shell) in a manifest, and names the command that renders them.
 import { isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
@@ -18,7 +18,7 @@ const languages: readonly (readonly [string, RegExp, string])[] = [
 
 const mark = /\{\{[^{}]*\}\}|\{%[^{}]*%\}|<%[^<>]*%>|\$\{\w+[^{}]*\}/;
 
-/** What a text holds of a template, or null. */
+/** The refusal for a template placeholder in the text, or null. */
 export function templateIn(text: string): Refusal | null {
   const found = mark.exec(text)?.[0];
   const language = languages.find(([, begins]) => found !== undefined && begins.test(found));
@@ -27,7 +27,7 @@ export function templateIn(text: string): Refusal | null {
   return refuse("bad-yaml", `“${found}” is a placeholder of ${name}: the template was not rendered.`, fillIn(command));
 }
 
-/** Whose strings are names, paths and numbers, but for these fields. */
+/** In these API versions all strings are names, paths or numbers, except in the `freeText` fields. */
 const plainKinds = /^(?:v1|apps\/v1|batch\/v1)$/;
 const freeText = new Set(
   "annotations args binaryData command data message options stringData value volumeAttributes parameters".split(" "),

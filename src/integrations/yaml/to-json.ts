@@ -1,4 +1,4 @@
-// A parsed YAML document as the JSON that kubectl makes of it, within limits.
+// Converts a parsed YAML document to the JSON that kubectl would produce, within the manifest limits.
 import { isDeepStrictEqual } from "node:util";
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap } from "yaml";
 import type { Json, JsonObject } from "../../core/json/json.ts";
@@ -9,13 +9,13 @@ import { lost, overLimit, type Path, type Spot, unreadable } from "./wrong.ts";
 
 export interface Read {
   readonly value: Json;
-  /** Where a map of this document starts; 1 for what is none. */
+  /** The line where a map of this document starts; 1 for any other value. */
   readonly lineOf: (value: Json) => number;
   /** What was typed for a value: `yes` for true. Null where it came by an alias. */
   readonly typedAt: (path: Path) => string | null;
   /** Where its key stands, or the item of a list; null where it came by an alias. */
   readonly lineAt: (path: Path) => number | null;
-  /** Values that are not what was typed. */
+  /** The values that YAML reads differently from how they were typed. */
   readonly otherwise: readonly Otherwise[];
 }
 
@@ -32,7 +32,7 @@ export interface Reading {
   readonly lineAt: (offset: number) => number;
 }
 
-/** A value that has a name, read once however often the name is used. */
+/** An anchored value, read once however many aliases use it. */
 interface Anchored {
   readonly value: Json;
   readonly nodes: number;
@@ -91,7 +91,7 @@ function content(node: Node, spot: Spot, walk: Walk): Json {
   return value;
 }
 
-/** More than these nobody looks at. */
+/** Nobody reads more than this many. */
 const mostTold = 50;
 
 /** `True` is true to everybody; `yes`, `0400` and `1.10` are not what they look like. */

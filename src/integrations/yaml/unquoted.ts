@@ -1,13 +1,13 @@
-// What is said of a manifest that cannot be read, without the secrets in it.
+// Removes secret values from the refusal for an unreadable manifest.
 import type { Refusal } from "../../core/refusal.ts";
 import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
 
-/** Whatever ending or letters it was given: a mistyped Secret has values, too. */
+/** Matches any case and suffix: a mistyped Secret has values, too. */
 const isSecrets = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;
 const hasData = /\bdata["']?\s*:/i;
 /** Their `data` is for everybody to read. */
 const isOpen = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
-/** The place of a value of a Secret, as refusals name it; what is wrong with its key is told. */
+/** Matches the location of a Secret's value in a refusal. Errors about its key are still shown. */
 const ofValue = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;
 
 export function withoutValues(text: string, refusal: Refusal): Refusal {
@@ -16,7 +16,7 @@ export function withoutValues(text: string, refusal: Refusal): Refusal {
   return message === said.message && hint === said.hint ? said : { ...said, message, hint };
 }
 
-/** The same refusal where the text can have no Secret. */
+/** Returns the refusal unchanged if the text can't hold a Secret. */
 function withoutSecretData(text: string, refusal: Refusal): Refusal {
   const document = documentAt(text, Number(/\bline (\d+)/i.exec(refusal.message)?.[1] ?? 1));
   const isSecret = isSecrets.test(text);
@@ -43,7 +43,7 @@ function documentAt(text: string, line: number): string {
 const between = /[\s"'“”{},[\]]+/;
 const bare = (word: string): string => word.replace(/[.:;]+$/, "");
 
-/** What stands as a value: a password that begins with `!` is a tag to YAML, and named as one. */
+/** The words in value position. A password that begins with `!` is a YAML tag, and errors quote it as one. */
 function wordsOf(document: string): ReadonlySet<string> {
   const values = document
     .split("\n")
@@ -54,7 +54,7 @@ function wordsOf(document: string): ReadonlySet<string> {
   return new Set(words.filter((word) => word.length > 2));
 }
 
-/** Within quotes every such word; outside of them a plain one is the sentence's own. */
+/** Hides these words inside quotes. Outside of quotes, a plain lower-case word belongs to the message. */
 function hide(said: string, words: ReadonlySet<string>): string {
   const hideWord = (word: string): string => (words.has(bare(word)) ? word.replace(bare(word), "***") : word);
   return said.replace(/“[^”]*”|"[^"]*"|(?<!\bline )[^\s"“”]+/gi, (part) =>

@@ -1,4 +1,4 @@
-// The thread that reads manifests: whatever a text does to it, the main loop goes on.
+// The worker thread that parses manifests, so that bad input can't block the main thread.
 import { parentPort } from "node:worker_threads";
 import type { ReadWay } from "../../core/ports/manifests.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -29,7 +29,7 @@ function parsed(text: string, limits: ManifestLimits, as?: ReadWay): ReturnType<
   }
 }
 
-/** The parser recurses by level: the stack ends before the limit can be told. */
+/** The parser recurses for each level, so the stack can overflow before the depth limit is checked. */
 function tooDeep({ depth }: ManifestLimits): Refusal {
   return refuse(
     "manifest-too-large",

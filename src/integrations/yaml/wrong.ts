@@ -1,4 +1,4 @@
-// What is wrong with a manifest, and where.
+// The error for an unreadable manifest, with the line and path of the problem.
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 export type Path = readonly (string | number)[];
@@ -8,10 +8,10 @@ export interface Spot {
   readonly path: Path;
 }
 
-/** Ends the reading from any depth: an object of a manifest may itself have the field `kind: refusal`. */
+/** Thrown to stop parsing from any depth. It is not returned, because a manifest may itself have `kind: refusal`. */
 export class Unreadable extends Error {
   readonly refusal: Refusal;
-  /** Where the reader lost its way without knowing why; null where the refusal says it. */
+  /** The line where parsing failed for an unknown reason; null if the refusal gives the reason. */
   readonly lostAt: number | null;
   constructor(refusal: Refusal, lostAt: number | null = null) {
     super(refusal.message);
@@ -32,7 +32,7 @@ export function unreadable(spot: Spot, says: string, hint: string): Unreadable {
   return new Unreadable(refuse("bad-yaml", `${spotText(spot)} cannot be read: ${says}.`, hint));
 }
 
-/** Where only the place is known: the lines around it may show what was done. */
+/** An error of which only the location is known. The lines around it may show the cause. */
 export function lost(spot: Spot, says: string, hint = "Correct that line and send it again."): Unreadable {
   return new Unreadable(unreadable(spot, says, hint).refusal, spot.line);
 }

@@ -1,2 +1,2 @@
-// Zipkin, which `traces` asks.
+// Exports the Zipkin integration, a source for `traces`.
 export { system as zipkin } from "./system.ts";

@@ -1,4 +1,4 @@
-// A Zipkin with the sample shop's traces.
+// A fake Zipkin with the sample shop's traces.
 import { sampleCluster } from "../system/sample-logs.ts";
 import { type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../system/stand-in.ts";

@@ -1,4 +1,4 @@
-// Zipkin as the bot knows it. Source: zipkin.io/zipkin-api, version 2.
+// Defines Zipkin as a trace source: settings and API client. Source: zipkin.io/zipkin-api, version 2.
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// That a Redis throws keys away is told to the log: BullMQ would say so on the standard error output, for each connection.
+// Reports a Redis eviction policy to the bot's log. BullMQ would print it to stderr for each connection.
 
 interface Informed {
   info(): Promise<string>;
@@ -7,7 +7,10 @@ interface Informed {
 const policyLine = /^maxmemory_policy:(.*)$/m;
 const keeping = "noeviction";
 
-/** BullMQ reads INFO for the version, too, and goes on having that. `tell` is called with the policy, each time it is read. */
+/**
+ * BullMQ still gets the rest of INFO, which it needs for the version. `report` is called each time an evicting policy
+ * is read.
+ */
 export function tellEviction(client: Informed, tell: (policy: string) => void): void {
   const info = client.info.bind(client);
   const quiet = async (): Promise<string> => {

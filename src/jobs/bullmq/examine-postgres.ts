@@ -1,13 +1,13 @@
-// Looks at what BullMQ has in the database: whether its tables are there, and fit this version. Changes nothing.
+// Inspects BullMQ's tables in PostgreSQL: whether they exist and fit this version. Changes nothing.
 import { BULLMQ_MAJOR_VERSION, LATEST_SCHEMA_VERSION, DEFAULT_SCHEMA as schema } from "bullmq";
 import pg from "pg";
 import { within } from "../queue.ts";
 import type { PostgresQueueOptions } from "./postgres.ts";
 
 export type ExaminedSchema =
-  /** Made at the first start, if the user may. */
+  /** The tables are created at the first start, if the database user may. */
   | { readonly kind: "none"; readonly mayMake: boolean }
-  /** `needs`: the major version of BullMQ that the tables take; they are another one's when it is more than ours. */
+  /** `needs`: the major version of BullMQ that the tables require. If it is above ours, a newer BullMQ made them. */
   | { readonly kind: "there"; readonly version: number; readonly needs: number; readonly mayUse: boolean };
 
 const withinMs = 5_000;

@@ -1,10 +1,10 @@
-// Looks at a Redis as an operator would: whether it answers, how new it is, and whether it would throw jobs away.
+// Inspects a Redis server: whether it answers, its version, and whether it would evict jobs.
 import { within } from "../queue.ts";
 import { redisClient, withoutCommand } from "./redis.ts";
 import type { RedisAddress } from "./redis-address.ts";
 
 export interface ExaminedRedis {
-  /** Redis's version, or that of what stands in for it. */
+  /** The version of Redis, or of a compatible server such as Valkey. */
   readonly version: string;
   readonly isNewEnough: boolean;
   /** `noeviction` is what keeps jobs. */
@@ -17,7 +17,7 @@ export interface ExaminedRedis {
 const leastVersion = [6, 2] as const;
 const withinMs = 5_000;
 
-/** Throws when nobody answers there, or not to us. */
+/** Throws if the server is unreachable or rejects the login. */
 export async function examineRedis(address: RedisAddress): Promise<ExaminedRedis> {
   const client = redisClient(address, { maxRetriesPerRequest: 1, enableOfflineQueue: false });
   let trouble: Error | null = null;
@@ -34,7 +34,7 @@ export async function examineRedis(address: RedisAddress): Promise<ExaminedRedis
   }
 }
 
-/** Pure. What INFO says (redis.io/docs/latest/commands/info). */
+/** Pure. Parses the output of INFO (redis.io/docs/latest/commands/info). */
 export function examined(info: string): ExaminedRedis {
   const fields = new Map(
     info.split(/\r?\n/).flatMap((line): [string, string][] => {

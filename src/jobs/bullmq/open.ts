@@ -1,19 +1,19 @@
-// BullMQ's queues and workers, one of each for every concern: the same on Redis and on PostgreSQL.
+// Opens a BullMQ queue and worker for each job pool, the same way on Redis and on PostgreSQL.
 import type { BackendClasses, Job as BullJob, Queue as BullQueue, IQueueBackend, Worker } from "bullmq";
 import { handsOf, type Lane, lanes } from "../lanes.ts";
 import { type Hint, type Queue, type QueueNeeds, within } from "../queue.ts";
 
 export interface BullBackend<B extends IQueueBackend, C> {
   readonly classes: BackendClasses<B, C>;
-  /** For adding: fails at once when the other side is away. */
+  /** For adding: fails at once if the backend is down. */
   readonly producer: C;
-  /** For fetching: waits until the other side is there. */
+  /** For fetching: waits until the backend is up. */
   readonly consumer: C;
-  /** Before each name on the other side. */
+  /** The prefix of every name in the backend. */
   readonly prefix: string;
-  /** From how many on it pays to add them at once. */
+  /** The number of hints from which a bulk add pays off. */
   readonly bulkFrom: number;
-  /** Throws when the other side would take nothing now. */
+  /** Throws if the backend would accept nothing now. */
   check(): Promise<void>;
   /** Ends the connections, whatever still waits on them. */
   end(): Promise<void>;
@@ -22,7 +22,7 @@ export interface BullBackend<B extends IQueueBackend, C> {
 const openWithinMs = 10_000;
 const addWithinMs = 2_000;
 const closeWithinMs = 3_000;
-/** A worker that is gone for so long has its hints given to others; what they hint at has a claim of its own. */
+/** After this time, the hints of a dead worker go to others. The jobs that they point to have their own claims. */
 const lockMs = 30_000;
 /** BullMQ keeps a stream of events, which nobody reads here. */
 const mostEvents = 100;
@@ -37,7 +37,7 @@ export async function openBullMq<B extends IQueueBackend, C>(
   const workers = forEach((lane) => workerOf(backend, lane, needs));
   const check = (): Promise<void> => within(addWithinMs, "asking the queue", backend.check());
   const close = async (): Promise<void> => {
-    // BullMQ would wait for ever for the end of a connection that is just being made again.
+    // BullMQ would wait forever to close a connection that is reconnecting.
     const isAway = await check().then(
       () => false,
       () => true,
@@ -83,7 +83,7 @@ async function addTo(queue: Adding, jobs: ReturnType<typeof bulk>[], bulkFrom: n
   else await Promise.all(jobs.map(({ name, data, opts }) => queue.add(name, data, opts)));
 }
 
-/** Nothing of a hint stays when it was dealt with. A later time is another hint, since the earlier one may be under way. */
+/** A handled hint is removed entirely. A later due time makes a new hint, since the earlier one may be running. */
 function bulk(hint: Hint, now: number) {
   return {
     name: "look",
@@ -118,7 +118,7 @@ function workerOf<B extends IQueueBackend, C>(
   const worker = new classes.Worker<Hint>(nameOf(lane), look, {
     ...{ connection: consumer, prefix, concurrency: handsOf(lane, limits) },
     ...{ lockDuration: lockMs, stalledInterval: lockMs, maxStalledCount: 1, drainDelay: 5 },
-    // After an outage it is asked again as soon as this, not after BullMQ's 15 s.
+    // Retries this soon after an outage, instead of BullMQ's 15 s.
     runRetryDelay: 1_000,
   });
   worker.on("error", (error: Error) => log.debug("a worker of the queue had trouble", { lane, says: error.message }));

@@ -1,15 +1,15 @@
-// BullMQ on PostgreSQL: in a schema of its own, in the tables that it makes itself.
+// Runs the BullMQ job queue on PostgreSQL, in its own schema and with tables that BullMQ creates.
 import { createPostgresBackend, type PgPool, runMigrations, withBackend } from "bullmq";
 import pg from "pg";
 import { lanes } from "../lanes.ts";
 import type { QueueSource } from "../queue.ts";
 import { openBullMq } from "./open.ts";
 
-/** BullMQ's own name for it: a pool that is handed in is taken to lie there. */
+/** BullMQ's default schema name. BullMQ assumes that a pool passed to it uses this schema. */
 const schema = "bullmq";
-/** Many at once go by way of temporary tables, which cost as much as a dozen adds. */
+/** A bulk add uses temporary tables, which cost as much as a dozen single adds. */
 const bulkFrom = 10;
-/** Each worker listens on one; the others take turns on the rest. */
+/** Connections shared for queries. Each worker also listens on one of its own. */
 const working = 6;
 
 export interface PostgresQueueOptions {
@@ -55,7 +55,7 @@ export function postgresQueue({ pool: how, where }: PostgresQueueOptions): Queue
   };
 }
 
-/** BullMQ says that any pool of pg's fits; the two descriptions of `on` cannot be told to be the same. */
+/** BullMQ accepts any pg pool, but the two type declarations of `on` are incompatible. */
 function asBullMqs(pool: pg.Pool): PgPool {
   return pool as unknown as PgPool;
 }

@@ -1,4 +1,4 @@
-// The address of Redis: what REDIS_URL says, read strictly, and what may be printed of it.
+// Parses REDIS_URL strictly, and gives a form of the address that is safe to print.
 
 import type { ConnectionOptions } from "node:tls";
 import { readLimited } from "../../core/files/read-limited.ts";
@@ -17,12 +17,12 @@ export interface Login {
 export interface RedisAddress {
   readonly kind: "single" | "sentinel" | "cluster";
   readonly nodes: readonly Node[];
-  /** What the sentinels call the one that is written to; empty elsewhere. */
+  /** The sentinels' name for the master; empty without sentinels. */
   readonly master: string;
   readonly db: number;
   readonly login: Login;
   readonly sentinelLogin: Login;
-  /** null: in the clear. */
+  /** null means no TLS. */
   readonly tls: ConnectionOptions | null;
   /** May be printed. */
   readonly where: string;
@@ -38,11 +38,11 @@ const examples = {
 } as const;
 
 /**
- * Pure but for reading the certificate files. Throws with a sentence that never holds the address itself, since it holds the
- * password. `name` is the variable that it came from; `caFile` counts where the address names none.
+ * Pure except for reading the certificate files. Error messages never hold the address, since it holds the password.
+ * `name` is the variable that it came from; `caFile` is used if the address names none.
  */
 export function redisAddressIn(text: string, name: string, caFile: string | null = null): RedisAddress {
-  // Not the URL class: it knows one host.
+  // The URL class can't parse several hosts.
   const match = /^redis(s?)(\+[a-z]+)?:\/\/(?:([^@/?#]*)@)?([^@/?#]*)(?:\/([^?#]*))?(?:\?([^#]*))?$/.exec(text.trim());
   if (match === null)
     throw new Error(

@@ -1,4 +1,4 @@
-// BullMQ on Redis: one server, one found by sentinels, or a cluster, each with one client that adds and one that fetches.
+// Runs the BullMQ job queue on Redis (single server, Sentinel or Cluster), with a producer and a consumer client.
 import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
 import { type QueueSource, within } from "../queue.ts";
@@ -16,7 +16,7 @@ export interface RedisQueueOptions {
 const connectWithinMs = 5_000;
 const answerWithinMs = 2_000;
 
-/** Adding must fail at once when Redis is away: the store knows what is due. */
+/** Adding must fail at once if Redis is down: the store still knows what is due. */
 const adding = { enableOfflineQueue: false, maxRetriesPerRequest: 1, commandTimeout: answerWithinMs } as const;
 /** BullMQ's workers wait for Redis to come back. */
 const fetching = { maxRetriesPerRequest: null } as const;
@@ -90,7 +90,7 @@ export function redisClient(
     const options: ClusterOptions = {
       ...{ lazyConnect: true, enableOfflineQueue, clusterRetryStrategy: retry },
       redisOptions: common,
-      // By name, since certificates are made out to names.
+      // Connect by name, since certificates are issued for names.
       ...(tls === null ? {} : { dnsLookup: (host, done) => done(null, host) }),
     };
     return new Cluster([...nodes], options);
@@ -100,7 +100,7 @@ export function redisClient(
   return new Redis({
     ...common,
     ...{ sentinels: [...nodes], name: master, sentinelRetryStrategy: retry },
-    // One that hangs must not keep from asking the next.
+    // A hanging sentinel must not keep the client from asking the next.
     sentinelCommandTimeout: answerWithinMs,
     ...(username === undefined ? {} : { sentinelUsername: username }),
     ...(password === undefined ? {} : { sentinelPassword: password }),
@@ -118,7 +118,7 @@ interface Heard {
   readonly evicts: (policy: string) => void;
 }
 
-/** Its copies too, which BullMQ makes for fetching: all are ended, whatever BullMQ is waiting for. */
+/** Also tracks the copies that BullMQ makes for fetching, so that all can be closed whatever BullMQ waits for. */
 function keep(made: RedisClient[], client: RedisClient, heard: Heard): RedisClient {
   note(made, client, heard);
   if (client instanceof Redis) {
@@ -143,7 +143,7 @@ export function withoutCommand(error: unknown): Error {
   return new Error(error instanceof Error ? error.message : String(error));
 }
 
-/** Throws what the first try ran into. */
+/** Connects, or throws the error of the first attempt. */
 async function connected<C extends RedisClient>(client: C): Promise<C> {
   let last: Error | null = null;
   const note = (error: Error): void => {

@@ -1,4 +1,4 @@
-// Whether an app is in sync and why not, from its status.
+// Reads from the status of an Argo CD or Flux app whether it is in sync, and why not.
 
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { AppRow } from "../../core/kube/app.ts";

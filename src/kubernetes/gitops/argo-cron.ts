@@ -1,4 +1,5 @@
-// Reads the schedule of a sync window as Argo CD does (robfig/cron v3, parser.go and spec.go). It differs from crontab(5).
+// Parses the cron schedule of a sync window as Argo CD does.
+// It differs from crontab(5). Source: robfig/cron v3, parser.go and spec.go.
 
 const [minuteMs, dayMs] = [60_000, 86_400_000];
 /** robfig/cron gives up after five years. */

@@ -1,5 +1,6 @@
-// Matches a name as Argo CD does (gobwas/glob, without separators): `*`, `?`, `[a-c]`, `[!a]`, `{a,b}` and `\` before a sign.
-// It follows all possible places in the name at once, so no pattern can make it backtrack.
+// Matches a name against a glob as Argo CD does (gobwas/glob, without separators).
+// It supports `*`, `?`, `[a-c]`, `[!a]`, `{a,b}` and `\` escapes, and tracks all positions at once, so no pattern can
+// make it backtrack.
 
 /** Indexes into the name up to which the pattern has matched. */
 type Places = ReadonlySet<number>;

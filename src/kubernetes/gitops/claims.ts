@@ -1,4 +1,5 @@
-// Who an object says that its owners are. Anybody can copy a label, so only the app's own list is proof.
+// Reads which GitOps app, Helm release or controller an object names as its owner.
+// Anybody can copy a label, so only the app's own list of objects is proof.
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { appKinds } from "../../core/kube/app.ts";

@@ -1,4 +1,4 @@
-// What an app deploys, and where: by itself, and through the apps that it deploys.
+// Lists the objects and namespaces that a GitOps app deploys, directly and through its child apps.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
@@ -7,7 +7,7 @@ import type { Locator } from "../../core/kube/kube.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { isArgo } from "./app.ts";
 
-/** With more objects the policy is asked about their namespaces. */
+/** With more objects the policy is asked about their namespaces instead. */
 const mostObjects = 100;
 
 const kindWord = (kind: string, group: string): string => `${kind.toLowerCase()}${group && `.${group}`}`;

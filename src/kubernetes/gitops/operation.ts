@@ -1,4 +1,4 @@
-// The operation that asks Argo CD for a sync: how it starts clean, whose it is, and how it is stopped.
+// Starts an Argo CD sync operation from a clean state, recognizes it by its token, and stops it.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { appKinds } from "../../core/kube/app.ts";

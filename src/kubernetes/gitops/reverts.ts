@@ -1,4 +1,4 @@
-// Whether an app would revert a change. Whatever leaves a doubt counts as no.
+// Predicts whether an Argo CD or Flux app would revert a change. In doubt, the answer is no.
 
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";

@@ -1,4 +1,5 @@
-// Whether the sync windows of an AppProject allow a sync now. It follows `SyncWindows` in Argo CD's pkg/apis/application/v1alpha1/types.go.
+// Checks whether the sync windows of an Argo CD AppProject allow a sync now.
+// It follows `SyncWindows` in Argo CD's pkg/apis/application/v1alpha1/types.go.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { isZone, shownAt } from "../../core/time/zone.ts";

@@ -1,4 +1,4 @@
-// Which command rolls a workload back through its owner, or why none does.
+// Chooses the command that rolls a workload back through its owner (Rollout, Helm, Argo CD), or says why none does.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Whether the controller of Argo Rollouts has done what a verb asked for.
+// Checks whether the Argo Rollouts controller has done what a verb asked for.
 import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { analysisLines, type RolloutState, rolloutState, standingWords } from "../argo-rollout.ts";
 import { imagesOf } from "../history.ts";
@@ -10,7 +10,7 @@ export type RolloutExpected = { readonly hash: string } & (
   | { readonly after: "full" | "abort" | "retry" | "pause" | "resume" }
   | { readonly after: "restart"; readonly restartAt: string }
   | { readonly after: "scale"; readonly replicas: number }
-  /** Whoever follows it adds the `generation` that the Deployment has after the write. */
+  /** The watcher adds the `generation` that the Deployment has after the write. */
   | { readonly after: "template"; readonly deployment: string }
   | { readonly after: "promote"; readonly step: number }
   | { readonly after: "undo"; readonly from: string; readonly images: readonly string[] }

@@ -1,4 +1,4 @@
-// Whether Argo CD or Flux has finished the sync that carries the plan's token.
+// Checks whether Argo CD or Flux has finished the sync that carries the plan's token.
 
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { appRow, safeLine } from "../gitops/app.ts";

@@ -1,4 +1,4 @@
-// Reads Helm's own word on a revision from the label of its Secret.
+// Checks whether a Helm revision is deployed, by the status label of its Secret.
 
 import { textAt } from "../../core/json/json.ts";
 import { isPending } from "../../core/records/helm.ts";

@@ -1,4 +1,4 @@
-// All who can read the goal `status`.
+// Lists the status readers (judges) that can verify a goal of kind `status`.
 
 import { argoRollout } from "./argo-rollout.ts";
 import { argoSync, fluxSync } from "./gitops.ts";

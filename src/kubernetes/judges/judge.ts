@@ -1,4 +1,4 @@
-// Reads from an object's status whether its controller has done what a plan asked for.
+// The interface of a judge, which reads from an object's status whether its controller carried out a plan.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { JobStatus } from "../job-status.ts";

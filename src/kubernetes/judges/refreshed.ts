@@ -1,4 +1,4 @@
-// Whether External Secrets has read the store since the bot asked it to.
+// Checks whether External Secrets has refreshed a Secret since the bot asked it to.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { conditionOf } from "../cert-manager.ts";
 import { isSynced, secretNameOf, syncProblem } from "../external-secrets.ts";

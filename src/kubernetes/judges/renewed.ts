@@ -1,4 +1,5 @@
-// Whether cert-manager has issued a new certificate. Source: its pkg/controller/certificates/issuing and readiness.
+// Checks whether cert-manager has issued a new certificate.
+// Source: its pkg/controller/certificates/issuing and readiness.
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { conditionWords, isTrue } from "../cert-manager.ts";
 import type { Judge } from "./judge.ts";

@@ -1,4 +1,5 @@
-// Whether the Spark Operator has done what was asked. Its error text is left out: it may quote credentials, and this goes into the audit log.
+// Checks whether the Spark Operator has done what a verb asked for.
+// Its error text is left out: it may quote credentials, and the result goes into the audit log.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { JobStatus } from "../job-status.ts";

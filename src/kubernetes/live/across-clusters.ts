@@ -1,4 +1,4 @@
-// Reads the same thing in several clusters, as far as the policy and RBAC let the reader, and names what is missing.
+// Runs one read in several clusters, within the policy and RBAC, and reports what could not be read.
 
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -7,7 +7,7 @@ import { flag } from "../../core/verbs/params.ts";
 import { type InCluster, inClusters } from "./in-clusters.ts";
 import { clusterOf } from "./live.ts";
 
-/** A channel's defaults don't fill them in: left out, they mean all. */
+/** A channel's defaults do not apply to these flags. A flag that is left out means all. */
 export const acrossParams = {
   cluster: { ...flag({ usage: "CLUSTER", summary: "which cluster; all if left out" }), isTypedOnly: true },
   namespace: { ...flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }), isTypedOnly: true },

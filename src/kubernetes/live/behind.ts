@@ -1,4 +1,4 @@
-// What is behind a Service or a route's backend, read with the person's rights.
+// Finds the pods, endpoints or workload behind a Service or a route's backend, with the person's rights.
 import { type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
@@ -10,7 +10,7 @@ import type { Live } from "./live.ts";
 
 type Found = Promise<readonly Live[] | Refusal>;
 
-/** In the object's namespace. A partial list proves nothing, so it is refused. */
+/** Lists in the object's namespace. A partial list proves nothing, so it is refused. */
 async function listBeside(
   cluster: Cluster,
   { namespace }: ObjectRef,
@@ -31,7 +31,7 @@ export const podsWith = (cluster: Cluster, service: ObjectRef, selector: JsonObj
 export const slicesOf = (cluster: Cluster, service: ObjectRef): Found =>
   listBeside(cluster, service, "endpointslices.discovery.k8s.io", { "kubernetes.io/service-name": service.name });
 
-/** Exactly one: the old version's requests would hide the new one's errors. */
+/** Requires exactly one workload, because the old version's requests would hide the new one's errors. */
 export async function workloadBehind(
   cluster: Cluster,
   route: ObjectRef,

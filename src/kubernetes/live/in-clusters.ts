@@ -1,4 +1,4 @@
-// Runs a check in each cluster of the target, and lists objects for it as far as the policy lets the asker read them.
+// Runs a routine check in each cluster of the target, on the objects that the policy lets the requester read.
 
 import { ownTurn } from "../../core/async/turns.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
@@ -17,18 +17,18 @@ export interface InCluster extends Checking {
   readonly namespace: string | null;
   /** The part of the target that is in this cluster. */
   readonly scope: Target;
-  /** By `resource` or `resource.group`. What is missing from the list is named in the digest. */
+  /** Lists by `resource` or `resource.group`. The digest names whatever could not be listed. */
   list(...resources: readonly string[]): Promise<{ readonly items: readonly Live[]; readonly isWhole: boolean }>;
 }
 
-/** What it takes to list objects under the policy. */
+/** The context needed to list objects under the policy. */
 export interface Reading extends Pick<InCluster, "cluster" | "namespace" | "scope"> {
   readonly ports: Pick<Checking["ports"], "checks">;
 }
 
 export const workloadKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "cronjobs.batch"];
 
-/** Of 500 objects each. */
+/** Each page holds 500 objects. */
 const mostPages = 60;
 
 export function inClusters(check: (here: InCluster) => Promise<readonly Verdict[]>): Check["run"] {
@@ -70,7 +70,7 @@ function hidden({ hide }: Cluster, problem: Problem): Problem {
   return { ...problem, byHand: { says: "Change it in its manifest." } };
 }
 
-/** Like `map`, but other commands get their turn in between. */
+/** Like `map`, but yields to the event loop so that other commands can run. */
 export async function inTurns<T, R>(items: readonly T[], work: (item: T) => R | Promise<R>): Promise<R[]> {
   const done: R[] = [];
   for (const item of items) if (done.push(await work(item)) % 200 === 0) await ownTurn();
@@ -83,7 +83,10 @@ export const flagsOf = ({ cluster, namespace }: Reading) => ({
   ...(namespace === null ? { allNamespaces: "" } : { namespace }),
 });
 
-/** `get` shows that an object exists, and `describe` what it holds. */
+/**
+ * Lists the objects that the policy lets the person both `get` (see that they exist) and `describe` (see their
+ * content).
+ */
 export async function readable(
   here: Reading,
   resource: string,
@@ -103,7 +106,7 @@ export async function readable(
   };
 }
 
-/** The fields that each manager owns are half of an object. */
+/** Drops the field lists of `managedFields`, which make up half of an object. */
 function slim(object: KubeObject): KubeObject {
   const managedFields = listAt(object, "metadata", "managedFields").map((one) => ({ ...mapAt(one), fieldsV1: {} }));
   return { ...object, metadata: { ...mapAt(object, "metadata"), managedFields } };

@@ -1,4 +1,4 @@
-// All objects of a kind that the person may list, with what is missing from them.
+// Lists all objects of a kind that the person may list, and reports what could not be read.
 
 import { severalAtOnce } from "../../core/async/several-at-once.ts";
 import { textAt } from "../../core/json/json.ts";
@@ -10,11 +10,11 @@ import type { Live } from "./live.ts";
 export interface Listed {
   readonly items: readonly Live[];
   readonly gaps: readonly string[];
-  /** The namespaces that were read to the end; null among them stands for all. */
+  /** The namespaces that were read completely. A null entry means all namespaces. */
   readonly whole: readonly (string | null)[];
 }
 
-/** By `resource.group`. Of a kind that is not installed there is nothing, and nothing is missing. */
+/** Lists by `resource.group`. A kind that is not installed gives no items and no gaps. */
 export type Lister = (
   resource: string,
   only?: Narrowing & { readonly namespaces?: readonly (string | null)[] },
@@ -24,7 +24,7 @@ export type Narrowing = Partial<Pick<Query, "labelSelector" | "fieldSelector" | 
 
 interface Reach {
   readonly mostPages: number;
-  /** What is held in memory of each object. */
+  /** Reduces each object to the part that is held in memory. */
   readonly keep: (object: KubeObject) => KubeObject;
 }
 
@@ -32,7 +32,7 @@ type Query = ListQuery & Reach;
 
 const limit = 500;
 const usual: Reach = { mostPages: 10, keep: (object) => object };
-/** For who may not list a kind everywhere, each namespace is a call of its own. */
+/** If the person may not list a kind cluster-wide, each namespace costs one call. */
 const mostNamespaces = 30;
 const atOnce = 4;
 

@@ -1,4 +1,4 @@
-// The live object behind a target, and the cluster it is on.
+// Finds a cluster by name, and reads the live object that a target names.
 
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
@@ -8,7 +8,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 
 export interface Live {
   readonly object: KubeObject;
-  /** With the uid that was seen now. */
+  /** Includes the uid that this read saw. */
   readonly ref: ObjectRef;
 }
 

@@ -1,4 +1,4 @@
-// An object that is made once from another one, such as a Job from its CronJob.
+// Builds the change that creates a one-off object from another, such as a Job from its CronJob.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
@@ -17,9 +17,9 @@ export interface Content {
   readonly spec: JsonObject;
 }
 
-/** A name that a label can hold, since each pod has it as one. */
+/** The name must fit in a label value, because each pod carries it as one. */
 const longestName = 63;
-/** How long work without a deadline of its own is followed. */
+/** How long work without a deadline of its own is watched. */
 export const runsWithinMs = 6 * 3_600_000;
 
 /** `kind` is of the target's own API group and version. */
@@ -38,7 +38,7 @@ export function creationFrom(
   { requestId }: Asking,
 ): ObjectChange {
   const { cluster, namespace } = ref;
-  // The request's own name: made a second time it is refused as there already.
+  // The name includes the request id, so a second attempt is refused as already existing.
   const suffix = requestId ?? "manual";
   const name = `${ref.name.slice(0, longestName - suffix.length - 1).replace(/[.-]+$/, "")}-${suffix}`;
   return {

@@ -1,4 +1,4 @@
-// Who else has a word about a workload: the autoscalers and disruption budgets of its namespace.
+// Reads a workload together with the autoscalers and disruption budgets of its namespace.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
@@ -23,7 +23,7 @@ export async function readWorkload(clusters: Clusters, target: ObjectRef): Promi
   return isRefusal(neighbours) ? neighbours : { ...live, neighbours };
 }
 
-/** All of a namespace; whom they are about is told by their selectors and targets. */
+/** Lists all of them in a namespace. Their selectors and targets say which workloads they apply to. */
 export async function neighboursIn(cluster: Cluster, namespace: string | null): Promise<Neighbours | Refusal> {
   const autoscalers = await listOf(cluster, "horizontalpodautoscalers.autoscaling", namespace);
   if (isRefusal(autoscalers)) return autoscalers;

@@ -1,4 +1,4 @@
-// Reads the app that an object names as its owner, with the person's own rights.
+// Reads the GitOps app that an object names as its owner, and the app's source, with the person's own rights.
 
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { appKinds } from "../../core/kube/app.ts";

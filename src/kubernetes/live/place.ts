@@ -1,4 +1,4 @@
-// Which cluster a read goes to, and what it says when there is no telling.
+// Chooses the cluster for a read, and refuses if the cluster is ambiguous or the namespace does not exist.
 
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
@@ -6,7 +6,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { clusterOf } from "./live.ts";
 
-/** The named one, else the only or default one; dispatch fills in the channel's before. */
+/** Returns the named cluster, else the only or default one. Dispatch has already filled in the channel's default. */
 export function clusterFor(clusters: Clusters, named: string | undefined): Cluster | Refusal {
   if (named !== undefined) return clusterOf(clusters, named);
   const all = clusters.all();
@@ -22,7 +22,7 @@ export function clusterFor(clusters: Clusters, named: string | undefined): Clust
   );
 }
 
-/** What an empty answer about a namespace means: nothing there, or no such namespace; null when it exists. */
+/** Explains an empty answer: returns a refusal if the namespace does not exist, or null if it does. */
 export async function missingNamespace(cluster: Cluster, namespace: string): Promise<Refusal | null> {
   const namespaces = await cluster.namespaces();
   if (isRefusal(namespaces)) return namespaces;
@@ -37,7 +37,7 @@ export async function missingNamespace(cluster: Cluster, namespace: string): Pro
   );
 }
 
-/** What a read looks at that is about no single object. */
+/** Returns the target of a read that covers a whole cluster or namespace. */
 export function scopeIn(cluster: Cluster, namespace: string | null): Target {
   const { name } = cluster.info;
   return namespace === null ? { kind: "cluster", cluster: name } : { kind: "namespace", cluster: name, namespace };

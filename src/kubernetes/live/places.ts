@@ -1,10 +1,10 @@
-// A target as the policy sees it.
+// Converts a command's target into the places that policy rules match.
 
 import type { Place } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Target } from "../../core/verbs/params.ts";
 
-/** Labels are known only of objects that a plan read: until then an object may have any. */
+/** Labels are known only after a plan has read the object. Until then it may have any. */
 export function placesOf(clusters: Clusters, target: Target): readonly Place[] {
   if (target.kind === "everything") return clusters.all().map((info) => place(clusters, info.name, {}));
   if (target.kind === "cluster") return [place(clusters, target.cluster, {})];

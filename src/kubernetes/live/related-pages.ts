@@ -1,4 +1,4 @@
-// Links to pages of outside systems that show the target around the time of the trouble. Nothing is asked for them.
+// Builds links to pages of external systems that show the target at the time of the problem. It makes no calls.
 import { mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
 import type { Part, Text } from "../../core/messages/message.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
@@ -11,7 +11,7 @@ export interface Page {
 }
 
 const hourMs = 3_600_000;
-/** What led to it is seen too. */
+/** Links start this much earlier, to show what led to the problem. */
 const beforeMs = 900_000;
 
 export function pagesAbout(

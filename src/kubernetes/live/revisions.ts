@@ -1,4 +1,4 @@
-// The kept revisions of a workload, read from its ReplicaSets or ControllerRevisions.
+// Lists the stored revisions of a workload, from its ReplicaSets or ControllerRevisions.
 
 import { at } from "../../core/json/json.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";

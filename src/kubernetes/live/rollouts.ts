@@ -1,4 +1,4 @@
-// A live Rollout, with the workload that holds its pod template.
+// Reads a live Argo Rollout, with the workload that holds its pod template.
 import { at, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";

@@ -1,4 +1,4 @@
-// What outside systems say about a target, each within its time; who does not answer is named.
+// Asks external systems for signals about a target under one timeout, and names those that do not answer.
 
 import { waitingFor } from "../../core/async/waiting.ts";
 import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
@@ -14,9 +14,9 @@ export interface Told {
   readonly unread: readonly string[];
 }
 
-/** With what is read of the cluster at the same time, the answer is whole within three seconds. */
+/** The cluster is read in parallel, so the whole answer is ready within three seconds. */
 const mostMs = 2_500;
-/** What happened before is hardly behind what is wrong now. */
+/** Anything older is unlikely to be the cause of a current problem. */
 const backMs = 3_600_000;
 const maxUnknown = 3;
 

@@ -1,4 +1,4 @@
-// Finds the Rollouts that run a Deployment's pods: those whose `workloadRef` names it.
+// Finds the Argo Rollouts that run a Deployment's pods because their `workloadRef` names it.
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type Locator, type ObjectRef, typedName } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
@@ -21,7 +21,9 @@ export function refersTo(rollout: Live, deployment: Locator): boolean {
   );
 }
 
-/** Those of a namespace that have a `workloadRef`. A cluster without the CRD costs no call: discovery is cached. */
+/**
+ * Lists a namespace's Rollouts that have a `workloadRef`. A cluster without the CRD costs no call: discovery is cached.
+ */
 export async function listReferringRollouts(
   cluster: Cluster,
   namespace: string | null,
@@ -46,8 +48,8 @@ export async function listReferringRollouts(
 }
 
 /**
- * For a person who may not list Rollouts: their ReplicaSets carry the labels of the Deployment's template.
- * `unknown` where these can't be listed either, and the Deployment has pods of its own.
+ * Detects a Rollout for a person who may not list Rollouts, by its ReplicaSets, which carry the labels of the
+ * Deployment's template. Returns `unknown` if those can't be listed either and the Deployment has its own pods.
  */
 export async function checkWithoutRollouts(
   cluster: Cluster,

@@ -1,4 +1,4 @@
-// How much memory to try after a run had too little, with the formula.
+// Recommends how much memory to try after a Spark run ran out, and shows the formula.
 import type { Role } from "./application.ts";
 import { sparkAmount } from "./memory.ts";
 import type { PodSize, RunSize } from "./size.ts";

@@ -1,4 +1,5 @@
-// What a SparkApplication and a ScheduledSparkApplication say of themselves. Source: kubeflow/spark-operator 2.5, api/v1beta2.
+// Reads the state of a SparkApplication or ScheduledSparkApplication.
+// Source: kubeflow/spark-operator 2.5, api/v1beta2.
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 
@@ -15,7 +16,7 @@ export const isSpark = ({ group, resource }: Kind): boolean =>
   [applications, schedules].includes(`${resource}.${group}`);
 export const isSchedule = (object: JsonObject): boolean => object.kind === "ScheduledSparkApplication";
 
-/** What a run is made of. */
+/** Returns the spec of a run, which is the template for a schedule. */
 export const runSpecOf = (object: JsonObject): JsonObject =>
   isSchedule(object) ? mapAt(object, "spec", "template") : mapAt(object, "spec");
 

@@ -1,4 +1,4 @@
-// How many executors an application or a schedule may start: what a rule's limit on replicas counts.
+// Counts the executors that a Spark application or schedule may start, for a rule's limit on replicas.
 import type { Kind, KubeObject } from "../../core/kube/kube.ts";
 import { isSpark, isSuspended, runSpecOf } from "./application.ts";
 import { sizeOf } from "./size.ts";

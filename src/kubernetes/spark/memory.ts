@@ -1,4 +1,5 @@
-// Amounts of memory as Spark writes them: `4g`, `512m`, `2048`. Source: JavaUtils.byteStringAs.
+// Parses and formats Spark's memory amounts, such as `4g`, `512m` and `2048`.
+// Source: JavaUtils.byteStringAs.
 
 const mebibytesIn: ReadonlyMap<string, number> = new Map(
   ["k", "m", "g", "t", "p"].flatMap((unit, index) =>

@@ -1,4 +1,5 @@
-// What the pods of a run request. Sources: Spark's BasicDriverFeatureStep and BasicExecutorFeatureStep, the operator's submission.go.
+// Computes the memory, cores and GPUs that the driver and executors of a Spark run request.
+// Sources: Spark's BasicDriverFeatureStep and BasicExecutorFeatureStep, and the operator's submission.go.
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
 import { quantity } from "../quantity.ts";
 import type { Role } from "./application.ts";
@@ -14,7 +15,7 @@ export interface PodSize {
   readonly python: number;
   readonly request: number;
   readonly limit: number;
-  /** How many tasks it has room for, and what it asks a node for. */
+  /** How many tasks it can run at once and, below, the cores that it requests of a node. */
   readonly cores: number;
   readonly requestedCores: number;
   readonly gpus: number;

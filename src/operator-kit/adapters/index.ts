@@ -1,4 +1,4 @@
-// The platforms that the kit has an operator for.
+// Lists the platforms that the operator kit has an adapter for.
 import type { Adapter } from "../adapter.ts";
 import { azureDataFactory } from "./azure-data-factory/index.ts";
 import { databricks } from "./databricks/index.ts";

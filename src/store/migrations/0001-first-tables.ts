@@ -1,4 +1,4 @@
-// The first tables: requests, audit log, outbox, jobs, locks, settings and marks of what was seen.
+// Creates the first tables: requests, audit log, outbox, jobs, locks, settings and seen deliveries.
 import type { Migration } from "../migrate.ts";
 
 export const firstTables: Migration = {

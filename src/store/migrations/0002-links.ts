@@ -1,4 +1,4 @@
-// Links of Slack accounts to subjects of the identity provider, and the sign-ins that make them.
+// Adds tables for sign-ins and for links between Slack accounts and identity provider subjects.
 import type { Migration } from "../migrate.ts";
 
 export const linkTables: Migration = {

@@ -1,4 +1,4 @@
-// Grants: access for a time, one row each, from its approval on.
+// Adds the table of grants (temporary access), with one row each from its approval on.
 import type { Migration } from "../migrate.ts";
 
 export const grants: Migration = {

@@ -1,4 +1,4 @@
-// Delegations, and the one direct message that tells each person what waits for them.
+// Adds tables for delegations and for each person's digest of waiting requests.
 import type { Migration } from "../migrate.ts";
 
 export const askingPeople: Migration = {

@@ -1,4 +1,4 @@
-// Reviews of break-glass uses: who opened what, until when somebody must have looked, and what they said.
+// Adds the table of break-glass reviews: who used it on which request, the deadline, and the verdicts.
 import type { Migration } from "../migrate.ts";
 
 export const reviews: Migration = {

@@ -1,4 +1,4 @@
-// Tokens of grants that wait to be handed over: sealed, one row for the request that each was made for, erased when it is taken.
+// Adds the table of encrypted grant tokens that wait to be handed over: one row per request, erased when taken.
 import type { Migration } from "../migrate.ts";
 
 export const grantTokens: Migration = {

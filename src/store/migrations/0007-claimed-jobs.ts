@@ -1,4 +1,4 @@
-// Jobs that several processes may run: who has one in hand and until when, its place in line, and what it works on.
+// Adds job columns for several processes: the claim and its expiry, the queue position, targets and failures.
 import type { Migration } from "../migrate.ts";
 
 export const claimedJobs: Migration = {

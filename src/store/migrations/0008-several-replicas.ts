@@ -1,4 +1,4 @@
-// What several replicas need to know of each other: who sends what, who holds which office, and that something changed.
+// Adds what several replicas need to coordinate: outbox claims, leases and change counters.
 import type { Migration } from "../migrate.ts";
 
 export const severalReplicas: Migration = {

@@ -1,4 +1,4 @@
-// What a sign-in holds between two pages, sealed: a browser may come back to another replica than it left.
+// Adds a sign-in's encrypted state between two pages, since the browser may return to another replica.
 import type { Migration } from "../migrate.ts";
 
 export const halfSignIns: Migration = {

@@ -1,4 +1,4 @@
-// Prunings whose words are still to go, and what is left of a request whose document went.
+// Adds the table that tracks unfinished prunings, and a column for the stub of a pruned request.
 import type { Migration } from "../migrate.ts";
 
 export const prunings: Migration = {

@@ -1,7 +1,7 @@
-// The channel of each message that waits, so that one channel's long line is not read before the others are looked at.
+// Adds the channel to each outbox message, so that one channel's long backlog does not delay the others.
 import type { Migration } from "../migrate.ts";
 
-/** Of rows from before it is empty: they go on together, in their order, until the last of them is sent. */
+/** Older rows have an empty channel. They are sent as one group, in order. */
 export const outboxChannels: Migration = {
   name: "0011-outbox-channels",
   statements: [

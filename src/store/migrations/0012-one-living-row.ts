@@ -1,4 +1,4 @@
-// Of each living message one row that waits: the next one takes its place in one statement.
+// Allows one waiting outbox row per living (updatable) message, so that an update replaces it in one statement.
 import type { Migration } from "../migrate.ts";
 
 export const oneLivingRow: Migration = {

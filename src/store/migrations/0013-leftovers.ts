@@ -1,4 +1,4 @@
-// Retention of what is over and has no document: how it is found without reading all that is not over yet.
+// Adds indexes by which retention finds expired links and messages without reading the active ones.
 import type { Migration } from "../migrate.ts";
 
 export const leftovers: Migration = {

@@ -1,4 +1,4 @@
-// Until when an earlier sending of a living message may still arrive in Slack, and take the place of a newer form.
+// Adds the time until which an earlier send of a living message may still reach Slack and overwrite a newer one.
 import type { Migration } from "../migrate.ts";
 
 export const doubtedMessages: Migration = {

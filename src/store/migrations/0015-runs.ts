@@ -1,4 +1,4 @@
-// Runs of runbooks with the results of their steps, and schedules.
+// Adds tables for runbook runs, the results of their steps, and schedules.
 import type { Migration } from "../migrate.ts";
 
 export const runs: Migration = {

@@ -1,4 +1,4 @@
-// Incidents with their channels, timelines, reports and alerts.
+// Adds tables for incidents with their channels, timelines, reports and alerts, and for temporary changes.
 import type { Migration } from "../migrate.ts";
 
 export const incidents: Migration = {

@@ -1,4 +1,4 @@
-// What each digest of checks has reported.
+// Adds the table that remembers what each digest of checks has reported.
 import type { Migration } from "../migrate.ts";
 
 export const checks: Migration = {

@@ -1,4 +1,4 @@
-// What the bot needs to check a stored alert against Alertmanager.
+// Adds the columns needed to check a stored alert against Alertmanager.
 import type { Migration } from "../migrate.ts";
 
 export const alertChecks: Migration = {

@@ -1,4 +1,4 @@
-// Every migration in the order in which it is applied; a released one is never edited.
+// Lists every database migration in the order in which it is applied. A released one is never edited.
 
 import type { Migration } from "../migrate.ts";
 import { firstTables } from "./0001-first-tables.ts";

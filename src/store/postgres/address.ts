@@ -1,4 +1,4 @@
-// The database's address: what DATABASE_URL says, read strictly, and what may be printed of it.
+// Parses DATABASE_URL strictly, and gives a form of the address that is safe to print.
 
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
@@ -11,7 +11,7 @@ export interface Address {
   readonly user: string;
   /** Kept out of everything that prints an object. */
   readonly password: () => string;
-  /** null: in the clear. */
+  /** null means no TLS. */
   readonly tls: ConnectionOptions | null;
   /** `host:port/database`: may be printed. */
   readonly where: string;
@@ -26,8 +26,8 @@ const parameters = ["sslmode", "sslrootcert", "sslcert", "sslkey", "host", "appl
 const example = "postgres://USER:PASSWORD@HOST:5432/DATABASE";
 
 /**
- * Pure but for reading the certificate files. Throws with a sentence that never holds the address itself, since it holds the
- * password. `name` is the variable that it came from; `caFile` counts where the address names none.
+ * Pure except for reading the certificate files. Error messages never hold the address, since it holds the password.
+ * `name` is the variable that it came from; `caFile` is used if the address names none.
  */
 export function addressIn(text: string, name: string, caFile: string | null = null): Address {
   const url = urlIn(text, name);
@@ -83,7 +83,7 @@ interface TlsQuestion {
   readonly caFile: string | null;
 }
 
-/** Without a word the certificate is checked, name and all, unless the database is on this machine. */
+/** Without `sslmode`, the certificate and host name are verified, unless the database is on this machine. */
 function tlsOf({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | null {
   const mode = modeOf(given.get("sslmode") ?? (isHere(host) ? "disable" : "verify-full"), name);
   if (mode === "disable") return null;

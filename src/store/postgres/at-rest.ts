@@ -1,4 +1,4 @@
-// What a PostgreSQL database holds, read without a store: the audit log's lines, and any table's rows, page by page.
+// Reads a PostgreSQL database without opening a store: the audit log's lines and any table's rows, page by page.
 import type { Client } from "pg";
 import type { StoredTable } from "../at-rest.ts";
 import type { Row, SqlValue } from "../messages.ts";
@@ -11,8 +11,8 @@ const pageRows = 1_000;
 type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
 
 /**
- * The log's lines in order, to the end that it has when that is reached: what was pruned meanwhile has its record among them. One
- * connection for each page, since whoever reads slowly must hold no transaction open.
+ * Yields the log's lines up to its end at the time of reading, so a pruning made meanwhile is included. Uses one
+ * connection per page, so that a slow reader holds no transaction open.
  */
 export async function* storedLinesOn(options: Options): AsyncGenerator<string> {
   for (let after = -1; ; ) {
@@ -44,7 +44,7 @@ export async function hasRequestsOn(options: Options): Promise<boolean> {
   return (await alone(options, (client) => rowIn(client, "requests", "SELECT id FROM requests LIMIT 1"))) !== null;
 }
 
-/** Whether the log there goes on from that head, or ends in it. */
+/** Whether the database's audit log contains that head. */
 export async function holdsRecord(options: Options, { size, hash }: AuditHead): Promise<boolean> {
   const sql = "SELECT line FROM audit WHERE seq = ?";
   const row = await alone(options, (client) => rowIn(client, "audit", sql, [size - 1]));

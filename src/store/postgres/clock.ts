@@ -1,10 +1,10 @@
-// The database's clock as this process knows it: measured now and then, carried on by a clock that nobody can set.
+// Follows the PostgreSQL server's clock: measures it periodically and extrapolates with a monotonic clock.
 import type { Pool } from "pg";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { sendOne } from "./send.ts";
 
-/** What this machine offers: its own time of day, which may be wrong, and one that only ever goes on. */
+/** This machine's clocks: its time of day, which may be wrong, and a monotonic one. */
 export interface LocalClock extends Clock {
   /** Milliseconds since some moment; setting the time of day does not move it. */
   monotonic(): number;
@@ -17,7 +17,7 @@ export interface DatabaseClock extends Clock {
 }
 
 const everyMs = 10_000;
-/** A measurement that took longer says too little. */
+/** A measurement that took longer is too imprecise. */
 const usableMs = 1_000;
 
 export interface Measured {
@@ -25,7 +25,7 @@ export interface Measured {
   readonly at: number;
 }
 
-/** The database's time lies in the middle between question and answer, give or take half of that. */
+/** Dates the database's time to the middle of the round trip, give or take half of it. */
 export async function measure(
   ask: () => Promise<number>,
   local: Pick<LocalClock, "monotonic">,
@@ -60,7 +60,7 @@ export async function startClock(ask: () => Promise<number>, local: LocalClock, 
     while (!stopping.signal.aborted) {
       await local.wait(everyMs, stopping.signal);
       if (stopping.signal.aborted) return;
-      // A database that does not answer is told by whoever needs it; until then the last measurement goes on.
+      // Other code reports a database that is down. The last measurement stays in use meanwhile.
       const measured = await measure(ask, local).catch(() => null);
       if (measured === null) continue;
       const jumpMs = measured.database - (known.database + (measured.at - known.at));

@@ -1,4 +1,4 @@
-// Whether a connection still leads to the log that this process wrote: a standby may have taken over that never got the end of it.
+// Detects that PostgreSQL lost audit records that this process saw, as after a failover to a lagging standby.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { Loss } from "../store-on.ts";
@@ -15,7 +15,7 @@ export class Continuity {
   async look(client: PoolClient, round: Round): Promise<void> {
     const known = this.#known;
     if (client !== this.#client && known !== null && !(await holds(round, known))) {
-      // Whoever is told decides from here on; the next round is begun on what there is.
+      // The caller decides what follows. The next round starts from the log as it is.
       this.#known = null;
       throw new WentBack(known, round.head);
     }

@@ -1,4 +1,4 @@
-// All in which PostgreSQL is spoken to otherwise than SQLite: types of columns, marks of parameters, numbers in answers.
+// Handles the ways PostgreSQL differs from SQLite: column types, parameter placeholders and numeric results.
 import { PostgresAdapter, PostgresIntrospector, PostgresQueryCompiler } from "kysely";
 import type { Spoken } from "../dialect.ts";
 
@@ -9,8 +9,8 @@ export const postgres: Spoken = {
 };
 
 /**
- * A migration's statement as PostgreSQL needs it. Text is compared by its bytes, as SQLite does: orders stay the same, and no
- * index is spoiled when the machine's libc sorts otherwise one day. Keys that count may grow past 2^31.
+ * Adapts a migration's statement to PostgreSQL. Text is compared by bytes, as in SQLite, so orders match and a libc
+ * change can't corrupt an index. Integer keys become BIGINT, since they may pass 2^31.
  */
 export function tablesIn(sql: string): string {
   return sql

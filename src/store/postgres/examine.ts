@@ -1,4 +1,4 @@
-// What a database says of itself, and whether it will do.
+// Reads a PostgreSQL server's version and settings, and checks whether the bot can use it.
 
 import { refusalOf, type ServerFacts } from "./refusals.ts";
 import { command, sendOne } from "./send.ts";
@@ -8,9 +8,9 @@ import { alone, type PostgresOptions } from "./single-connection.ts";
 export interface ExaminedDatabase extends ServerFacts {
   /** Why it cannot be used, or null. */
   readonly refusal: string | null;
-  /** Off: a crash of its machine loses what was promised. */
+  /** If off, a crash of its machine loses committed data. */
   readonly fsync: boolean;
-  /** How many standbys must have a commit before it is answered; "" when none. */
+  /** The server's `synchronous_standby_names`: the standbys that must confirm a commit; "" for none. */
   readonly synchronousStandbys: string;
   readonly maxConnections: number;
   /** By how much this machine's time of day is ahead of the database's. */
@@ -23,7 +23,7 @@ const asked = command(`SELECT CAST(current_setting('server_version_num') AS INTE
   current_setting('synchronous_standby_names') AS standbys, current_setting('max_connections') AS connections,
   CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT) AS now`);
 
-/** Throws `StoreUnavailable` with the sentence for whoever named it when it cannot be reached. */
+/** Throws `StoreUnavailable` with a message for the admin if the database is unreachable. */
 export async function examineDatabase(
   options: Pick<PostgresOptions, "settings" | "name" | "local">,
 ): Promise<ExaminedDatabase> {

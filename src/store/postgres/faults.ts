@@ -1,4 +1,4 @@
-// Which errors of PostgreSQL and of the way to it mean that the store is unavailable, and the sentences for them.
+// Classifies PostgreSQL and network errors as an unavailable store or a bug, and gives each a readable reason.
 import { StoreUnavailable } from "../../core/ports/store.ts";
 
 /** A write that changed another number of rows than it must: a fault of ours, or somebody else writes into the tables. */
@@ -6,7 +6,7 @@ export class Conflict extends Error {
   override readonly name = "Conflict";
 }
 
-/** Classes of SQLSTATE that speak of the connection, the disk, the operator or the neighbours (PostgreSQL, appendix A). */
+/** SQLSTATE classes about the connection, the disk, the operator or other clients (PostgreSQL, appendix A). */
 const unavailableClasses: ReadonlySet<string> = new Set([
   "08", // connection exceptions
   "28", // the password was changed
@@ -39,7 +39,7 @@ export function isUnavailable(error: unknown): boolean {
   if (error instanceof StoreUnavailable) return true;
   if (error instanceof Conflict) return false;
   const state = stateOf(error);
-  // No server said it: the way there is broken, or what came over it cannot be read.
+  // The error is not from the server: the connection is broken, or its data is unreadable.
   if (state === null) return true;
   return unavailableClasses.has(state.slice(0, 2)) || unavailableCodes.has(state);
 }

@@ -1,4 +1,4 @@
-// The one lane on which this process writes: work waits its turn, and what waits together is committed together.
+// Queues this process's writes to PostgreSQL on one connection, and commits the waiting ones together.
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Pool, PoolClient } from "pg";
 import type { Log } from "../../core/ports/log.ts";
@@ -12,21 +12,21 @@ import { Round } from "./round.ts";
 import { Work } from "./transaction.ts";
 
 export interface LaneOptions {
-  /** Of one connection. */
+  /** A pool of one connection. */
   readonly pool: Pool;
   readonly where: string;
   readonly log: Log;
-  /** Whether a round was committed whose answer did not come. */
+  /** Finds out whether an unanswered commit succeeded. */
   readonly lookUp: LookUp;
-  /** Told before anything is written into a log that lacks what this process saw in it. */
+  /** Called before anything is written to an audit log that lost records which this process saw. */
   readonly wentBack: (loss: Loss) => void;
 }
 
-/** So much for one commit is enough: the other replicas wait meanwhile. */
+/** The limit for one commit, because the other replicas wait meanwhile. */
 const maxWorks = 200;
 
 interface Waiting {
-  /** Does the work; what is given is to be called once it is durable. */
+  /** Does the work, and returns a function to call once it is durable. */
   readonly run: (transaction: Transaction) => Promise<() => void>;
   readonly fail: (error: unknown) => void;
 }
@@ -49,7 +49,7 @@ export class Lane implements Writes {
   transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
     if (this.#inside.getStore()?.over === false)
       return Promise.reject(new Error("a transaction was asked for inside a transaction"));
-    // The work is done on the lane's turn and in its caller's context.
+    // The work runs when the queue reaches it, in its caller's async context.
     const inContext = AsyncLocalStorage.snapshot();
     return new Promise<T>((resolve, reject) => {
       const run = async (transaction: Transaction): Promise<() => void> => {
@@ -90,18 +90,19 @@ export class Lane implements Writes {
       if (error instanceof WentBack) this.#options.wentBack(error.loss);
       const fault = faultOf(error, where);
       log.error("database does not answer", { error: fault });
-      // Whatever waits has waited for this: the next one to come tries anew.
+      // Everything that waited fails with this error. The next caller tries again.
       for (const { fail } of this.#waiting.splice(0)) fail(fault);
       return;
     }
     const done = await this.#work(round);
     if (round.isGivenUp && !round.isLost) {
       client.release();
-      // Whatever else was in it had nothing to write.
+      // The other work in it had nothing to write.
       for (const { settle } of done) settle();
       return;
     }
-    // What fails here is the round's, which is lost then; a commit is sent only once all changed what it must.
+    // A failure here loses the whole round. The commit is sent only after every statement changed the rows that it
+    // must.
     await round.settle().catch(() => undefined);
     await this.#end(round, client, done);
   }
@@ -145,7 +146,7 @@ export class Lane implements Writes {
     for (const { settle } of done) settle();
   }
 
-  /** The commit was sent and not answered: what became of it is read, and never done again. */
+  /** The commit got no answer. Its outcome is looked up, and the work is never repeated. */
   async #lookUp(round: Round, done: readonly Done[], error: unknown): Promise<void> {
     const { log, lookUp, where } = this.#options;
     log.warn("no answer to a commit: checking whether it was written", { why: faultOf(error, where).message });

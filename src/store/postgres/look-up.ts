@@ -1,4 +1,4 @@
-// What became of a commit that was not answered: waits until its transaction is over, then reads the evidence.
+// Finds out whether an unanswered PostgreSQL commit succeeded, after waiting for its transaction to end.
 import type { Pool, PoolClient } from "pg";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { StatementResult } from "../messages.ts";
@@ -11,7 +11,7 @@ export type LookUp = (evidence: Evidence) => Promise<Outcome>;
 export interface LookUpOptions {
   readonly pool: Pool;
   readonly clock: Pick<Clock, "wait">;
-  /** Tried so often, with a pause between: a database that was restarted needs a moment. */
+  /** The number of tries, with a pause between: a restarted database needs a moment. */
   readonly tries: number;
   readonly pauseMs: number;
 }
@@ -31,7 +31,7 @@ export function lookUpOn({ pool, clock, tries, pauseMs }: LookUpOptions): LookUp
 async function lookOnce(pool: Pool, evidence: Evidence): Promise<Outcome> {
   const client: PoolClient = await pool.connect();
   try {
-    // As long as the lost transaction is under way it holds the lane: once this is let in, it has ended one way or the other.
+    // The lost transaction holds the write lock while it runs. Once this gets the lock, it has ended either way.
     await send(client, beginLane);
     const outcome = await read(client, evidence);
     await send(client, [command("ROLLBACK")]);
@@ -50,8 +50,8 @@ async function read(client: PoolClient, { record, transaction }: Evidence): Prom
     const kept = typeof line === "string" ? (JSON.parse(line) as { readonly hash?: unknown }).hash : null;
     return kept === record.hash ? "committed" : "not-committed";
   }
-  // Of a server that took over from another one, the number may be of somebody else's transaction: such a round appended
-  // nothing to the record, and what it wrote is found by whoever looks for it.
+  // After a failover, the id may belong to another transaction. Such a round appended nothing to the audit log, and a
+  // later read shows what it wrote.
   const rows = await rowsOf(client, "SELECT pg_xact_status(CAST(CAST(? AS TEXT) AS xid8)) AS status", transaction);
   const status = rows[0]?.status;
   if (status === "committed") return "committed";

@@ -1,4 +1,4 @@
-// Migrating without opening a store: for the command line.
+// Lists and applies PostgreSQL migrations without opening a store, for the command line.
 import type { Migration } from "../migrate.ts";
 import { migrations } from "../migrations/index.ts";
 import { tablesIn } from "./dialect.ts";
@@ -8,7 +8,9 @@ import { alone, type PostgresOptions } from "./single-connection.ts";
 
 type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
 
-/** What would be applied, as PostgreSQL would be told; changes nothing. Throws when a newer version was here. */
+/**
+ * The pending migrations, in PostgreSQL's SQL; changes nothing. Throws if a newer version has migrated the database.
+ */
 export async function pendingMigrations(options: Options): Promise<readonly Migration[]> {
   const pending = await alone(options, (client) => pendingOn(client, migrations));
   return pending.map(({ name, statements }) => ({ name, statements: statements.map(tablesIn) }));

@@ -1,4 +1,4 @@
-// Brings a PostgreSQL database to the newest tables: one replica at a time, each migration whole or not at all.
+// Applies the pending migrations to PostgreSQL: one replica at a time, and each in its own transaction.
 import type { Client } from "pg";
 import type { Statement } from "../messages.ts";
 import { checkKnown, type Migration } from "../migrate.ts";

@@ -1,4 +1,4 @@
-// Copies a stored database into an empty one on PostgreSQL, in one transaction, and proves that both hold the same.
+// Copies the SQLite store into an empty PostgreSQL database in one transaction, and verifies that both match.
 import { createHash } from "node:crypto";
 import type { Client } from "pg";
 import type { StoredTable } from "../at-rest.ts";
@@ -12,7 +12,7 @@ import { alone, type PostgresOptions } from "./single-connection.ts";
 export interface Move {
   readonly tables: readonly StoredTable[];
   readonly now: number;
-  /** Looks at the copied log before anything is kept; a reason ends the move, and nothing stays. */
+  /** Checks the copied audit log before the commit. Returning a reason aborts the move, and nothing is kept. */
   readonly check: (lines: AsyncIterable<string>) => Promise<string | null>;
 }
 

@@ -1,4 +1,4 @@
-// Opens a store on PostgreSQL: connected, looked at, migrated, with one lane to write and a pool to read.
+// Opens the store on PostgreSQL: connects, checks and migrates it, with one writer and a pool of readers.
 import pg from "pg";
 import type { RandomBytes } from "../../core/ids.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -28,15 +28,15 @@ export interface ReachedDatabase {
   readonly clock: DatabaseClock;
   /** `host:port/database`. */
   readonly where: string;
-  /** Of the log that it holds, before it is opened; null where nothing was ever written into it. */
+  /** The head of its audit log, readable before opening; null if the log is empty. */
   head(): Promise<AuditHead | null>;
-  /** Whether anything was ever asked for on it. */
+  /** Whether it holds any request. */
   hasRequests(): Promise<boolean>;
   /** Whether that was once the newest record of its log. */
   holds(head: AuditHead): Promise<boolean>;
   /** Migrates and opens. Throws when the keys of `directory` are not those that the database was written with. */
   open(options: OpenOnPostgres): Promise<Store>;
-  /** The store that was opened closes it too; twice is once. */
+  /** Closing the opened store calls this too. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -46,7 +46,7 @@ export interface OpenOnPostgres extends StoreOptions {
   readonly random: RandomBytes;
 }
 
-/** Throws `StoreUnavailable` with the sentence for whoever starts the bot. */
+/** Throws `StoreUnavailable` with a message for the admin. */
 export async function reachDatabase(options: PostgresOptions): Promise<ReachedDatabase> {
   const { settings, local, log } = options;
   const { refusal, fsync } = await examineDatabase(options);

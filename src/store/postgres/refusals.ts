@@ -1,4 +1,4 @@
-// Why a database cannot be used, for whoever starts the bot: what is wrong, and what to do. Never the password.
+// Messages that tell the admin why PostgreSQL can't be used and what to do. They never hold the password.
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { Address } from "./address.ts";
 import { stateOf } from "./faults.ts";
@@ -10,7 +10,7 @@ export interface ServerFacts {
   readonly isStandby: boolean;
   readonly isReadOnly: boolean;
   readonly encoding: string;
-  /** A pooler lends its connections for single transactions. */
+  /** True behind a pooler in transaction mode. */
   readonly sharesConnections: boolean;
 }
 
@@ -32,7 +32,7 @@ export function refusalOf(facts: ServerFacts, { where }: Pick<Address, "where">)
   return null;
 }
 
-/** An error while connecting as the sentence for it. */
+/** Turns a connection error into a readable one. */
 export function cannotConnect(error: unknown, address: Address, name: string): StoreUnavailable {
   const says = error instanceof Error ? error.message : String(error);
   return new StoreUnavailable(sentence(error, says, { address, name }), { cause: withoutSecrets(error) });

@@ -1,4 +1,4 @@
-// One transaction of the database, in which several pieces of work are done one after another and committed together.
+// One PostgreSQL transaction (a round), in which several units of work run in turn and are committed together.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { Statement, StatementResult } from "../messages.ts";
@@ -6,7 +6,7 @@ import type { AuditHead } from "../under-way.ts";
 import { faultOf } from "./faults.ts";
 import { command, send, together } from "./send.ts";
 
-/** By what it is recognised afterwards whether a round was committed. */
+/** The facts that show afterwards whether a round was committed. */
 export interface Evidence {
   /** The round's own transaction, as `pg_xact_status` knows it. */
   readonly transaction: string;
@@ -15,9 +15,8 @@ export interface Evidence {
 }
 
 /**
- * The first statement locks the row of the audit log's head, and the lock goes with the transaction: whoever writes is alone,
- * among all replicas. "Durable" means on the disk, whatever the server's default is; stronger settings, for standbys, stay
- * as they are.
+ * The first statement locks the audit log's head row until the transaction ends, so only one replica writes at a time.
+ * It also turns `synchronous_commit` on if it is off; stronger settings, for standbys, stay as they are.
  */
 const lockLane = command(`SELECT size, hash, pg_current_xact_id()::text AS transaction,
     CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END AS durable
@@ -44,7 +43,7 @@ export class Round {
     this.#transaction = String(row.transaction);
   }
 
-  /** Throws `StoreUnavailable` when the others do not let it in in time; the connection is then of no more use. */
+  /** Throws `StoreUnavailable` if it does not get the write lock in time. The connection is then unusable. */
   static async begin(client: PoolClient, where: string): Promise<Round> {
     const began = await send(client, beginLane).catch((error: unknown) => {
       throw faultOf(error, where);
@@ -59,12 +58,12 @@ export class Round {
     return this.#head;
   }
 
-  /** Nothing was asked or written in it yet: what fails first takes all of it back, and loses nobody else's work. */
+  /** Nothing was read or written in it yet, so a failure can roll it all back without losing other work. */
   get isUntouched(): boolean {
     return this.#isUntouched;
   }
 
-  /** It was taken back as a whole; its connection is as good as before. */
+  /** It was rolled back as a whole, and its connection is still usable. */
   get isGivenUp(): boolean {
     return this.#isGivenUp;
   }
@@ -89,7 +88,9 @@ export class Round {
     this.#head = head;
   }
 
-  /** Of work that asked nothing: it travels with what is sent next, and all of the round fails with it. */
+  /**
+   * Buffers the statements of work that read nothing. They go with the next send, and their failure fails the round.
+   */
   later(statements: readonly Statement[]): void {
     if (statements.length > 0) this.#isUntouched = false;
     this.#pending.push(...statements);
@@ -121,7 +122,7 @@ export class Round {
     throw fault;
   }
 
-  /** Of a round with one piece of work in it, which failed. Never throws: a round that cannot be taken back is lost. */
+  /** Rolls back a round whose only work failed. Never throws: a round that cannot be rolled back is lost. */
   async giveUp(): Promise<void> {
     this.#isGivenUp = true;
     await this.send([command("ROLLBACK")]).catch(() => {
@@ -129,12 +130,12 @@ export class Round {
     });
   }
 
-  /** Durable when it resolves; when it throws, nobody can say. */
+  /** Durable when it resolves. If it throws, the outcome is unknown. */
   async commit(): Promise<void> {
     await this.send([command("COMMIT")]);
   }
 
-  /** Everything but the commit: whether all of it changed what it must is known before that. */
+  /** Sends everything but the commit, so that row counts are checked before it. */
   async settle(): Promise<void> {
     if (this.#pending.length > 0) await this.send([]);
   }

@@ -1,14 +1,14 @@
-// Statements on one connection: sent together, answered in order, held to the number of rows that they must change.
+// Sends pipelined statements on one PostgreSQL connection, and checks how many rows each one changed.
 import type { Client } from "pg";
 import type { Row, Statement, StatementResult } from "../messages.ts";
 import { numbered } from "./dialect.ts";
 import { Conflict } from "./faults.ts";
 
-/** Statements that are known by a name are planned once on each connection; those beyond so many, each time. */
+/** Named statements are planned once per connection. Beyond this many, statements are planned each time. */
 const maxNamed = 300;
 const prepared = new Map<string, { readonly text: string; readonly name?: string }>();
 
-/** What only steers the transaction has nothing to be planned. */
+/** Control statements have nothing to plan. */
 const steering = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|ALTER|CREATE|DECLARE|FETCH|CLOSE)\b/;
 
 function preparedOf(sql: string): { readonly text: string; readonly name?: string } {
@@ -23,8 +23,8 @@ function preparedOf(sql: string): { readonly text: string; readonly name?: strin
 }
 
 /**
- * All travel before the first is answered (the connection is in pg's pipeline mode), and within a transaction none after a
- * failed one has an effect. Throws the first one's error, or `Conflict`.
+ * Sends all before the first is answered (pg's pipeline mode). In a transaction, none after a failed one has an effect.
+ * Throws the first error, or `Conflict`.
  */
 export async function send(client: Client, statements: readonly Statement[]): Promise<readonly StatementResult[]> {
   const settled = await together(client, () => Promise.allSettled(statements.map((one) => sendOne(client, one))));
@@ -37,7 +37,7 @@ export async function send(client: Client, statements: readonly Statement[]): Pr
   });
 }
 
-/** What is sent in one turn of the loop leaves in one piece: pg would hand each statement to the system by itself. */
+/** Corks the socket so that the statements leave in one write. pg would write each separately. */
 export function together<T>({ connection: { stream } }: Pick<Client, "connection">, sending: () => T): T {
   stream.cork();
   try {

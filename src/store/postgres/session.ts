@@ -1,12 +1,12 @@
-// What holds on each connection for as long as it lasts: set after connecting, since a pooler takes no such words while it connects.
+// Sets a PostgreSQL session's timeouts after connecting, and detects a pooler in transaction mode.
 import pg, { type ClientBase } from "pg";
 import type { Address } from "./address.ts";
 
-/** Asked in turn so often: other clients of the pooler may take the connection in between. */
+/** Checked this many times, since other clients of the pooler may take the connection in between. */
 const rounds = 3;
 const whichProcess = "SELECT pg_backend_pid() AS pid";
 
-/** Whether a pooler in between lends the server's connections for single transactions: what is set on one would be lost. */
+/** Whether a pooler assigns server connections per transaction, which would lose session settings. */
 export async function sharesConnections(
   one: Pick<ClientBase, "query">,
   other: Pick<ClientBase, "query">,
@@ -15,22 +15,22 @@ export async function sharesConnections(
     (await client.query<{ pid: unknown }>(whichProcess)).rows[0]?.pid;
   const first = await pidOf(one);
   for (let round = 0; round < rounds; round += 1)
-    // A session has a process of the server's for itself, and keeps it.
+    // A real session has its own server process, and keeps it.
     if ((await pidOf(other)) === first || (await pidOf(one)) !== first) return true;
   return false;
 }
 
 export interface PostgresSettings {
   readonly address: Address;
-  /** All of this process; one of them writes. At least 2. */
+  /** This process's total, of which one writes. At least 2. */
   readonly connections: number;
-  /** A connection, or a free one of the pool, must be there within this. */
+  /** The timeout for a new connection, or for a free one from the pool. */
   readonly connectWithinMs: number;
-  /** A statement must be answered within this, by the server's and by our own clock. */
+  /** The statement timeout, enforced by both the server and the client. */
   readonly answerWithinMs: number;
-  /** So long others may write before one gives up waiting for them. */
+  /** How long to wait for other writers' locks. */
   readonly lockWithinMs: number;
-  /** So long a transaction may stand still before the server ends it: a stopped process must not hold up the others. */
+  /** How long a transaction may idle before the server ends it. A stalled process must not block the others. */
   readonly idleWithinMs: number;
 }
 
@@ -46,13 +46,13 @@ export async function beginSession(
     text: `SELECT set_config('statement_timeout', $1, false), set_config('lock_timeout', $2, false),
       set_config('idle_in_transaction_session_timeout', $3, false)`,
     values: [answerWithinMs, lockWithinMs, idleWithinMs].map(String),
-    // A pooler answers by itself, and lets the first statement wait for a connection of the server's.
+    // A pooler accepts the connection itself, and makes the first statement wait for a server connection.
     query_timeout: connectWithinMs,
   };
   try {
     await client.query(deadlines);
   } catch (error) {
-    // A pooler that has none of the server's connections left reads nothing meanwhile, a goodbye neither.
+    // A pooler without free server connections reads nothing, not even a close.
     if (client instanceof pg.Client) client.connection.stream.destroy();
     if (!(error instanceof Error) || error.message !== "Query read timeout") throw error;
     throw new Error(

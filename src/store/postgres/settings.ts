@@ -1,9 +1,9 @@
-// With how much patience and how many connections a database is used, and what pg is handed of it.
+// Timeouts and pool size for PostgreSQL.
 import type { PoolConfig } from "pg";
 import { parserOf } from "./dialect.ts";
 import { beginSession, type PostgresSettings } from "./session.ts";
 
-/** The server's own deadline comes first, since it leaves the connection whole. */
+/** Lets the server's timeout fire first, since that keeps the connection usable. */
 const graceMs = 500;
 
 export function poolConfig(

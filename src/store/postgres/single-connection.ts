@@ -9,7 +9,7 @@ import { poolConfig } from "./settings.ts";
 
 export interface PostgresOptions {
   readonly settings: PostgresSettings;
-  /** What the address came from: the variable that sentences name. */
+  /** The variable that the address came from, for messages. */
   readonly name: string;
   readonly local: LocalClock;
   readonly log: Log;
@@ -17,10 +17,10 @@ export interface PostgresOptions {
 
 const goodbyeMs = 2_000;
 
-/** At a start much is done at once: a busy process must not be taken for a database that is away. */
+/** Start-up does much at once, and a busy process must not be mistaken for a database that is down. */
 const firstConnectionMs = 10_000;
 
-/** A connection of its own, without the deadlines of daily work: to look, migrate and move. */
+/** Runs `work` on its own connection with long timeouts, for inspecting, migrating and moving. */
 export async function alone<T>(
   { settings, name, local }: Pick<PostgresOptions, "settings" | "name" | "local">,
   work: (client: pg.Client) => Promise<T>,
@@ -32,7 +32,7 @@ export async function alone<T>(
     ...poolConfig(patient, { max: 1, pipeline: true }),
     connectionTimeoutMillis: firstWithinMs,
   });
-  // An error without a statement is one of the next statement.
+  // An error between statements surfaces with the next statement.
   client.on("error", () => undefined);
   try {
     await client.connect();
@@ -48,7 +48,7 @@ export async function alone<T>(
   }
 }
 
-/** A goodbye that nobody answers is not waited for: the sockets go with the process. */
+/** Does not wait for an unanswered close: the sockets end with the process. */
 export async function ended(what: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
   const stop = new AbortController();
   const end = what.end().catch(() => undefined);

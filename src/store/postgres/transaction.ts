@@ -1,4 +1,5 @@
-// One piece of work within a round: what fails of it is taken back to its own savepoint, or with the round that it was the first of.
+// One unit of work in a shared PostgreSQL transaction (a round).
+// On failure it rolls back to its own savepoint, or rolls back the round if it was the first in it.
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { type Database, databaseOn } from "../dialect.ts";
 import type { Statement, StatementResult } from "../messages.ts";
@@ -45,7 +46,7 @@ export class Work implements Transaction {
     this.#head = head;
   }
 
-  /** What was kept back is sent, or left to the round where nothing was asked: from here on only its commit is missing. */
+  /** Sends the buffered statements, or hands them to the round if nothing was read. Only the commit remains. */
   async finish(): Promise<void> {
     this.#mustBeUnderWay();
     this.#over = true;
@@ -55,7 +56,7 @@ export class Work implements Transaction {
     this.#round.keepHead(this.#head);
   }
 
-  /** Never throws: a round whose work cannot be taken back is lost as a whole. */
+  /** Never throws: if the work cannot be rolled back, the whole round is lost. */
   async rollBack(): Promise<void> {
     this.#over = true;
     if (this.#entered === "not" || this.#round.isLost) return;

@@ -1,4 +1,4 @@
-// When each part counts as away, and when it does not.
+// Tests when each component of the bot counts as unavailable.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

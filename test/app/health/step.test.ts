@@ -1,4 +1,4 @@
-// What is told of the bot's parts: once when it begins, once when it ends, and nothing of what is short.
+// Tests that a component outage is reported once at its start and once at its end, and not if it is brief.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Outside systems are asked at their pace, and nobody waits for them.
+// Tests that external systems are polled at their interval, and that a slow one blocks nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";

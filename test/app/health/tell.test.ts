@@ -1,4 +1,4 @@
-// How those who run the bot hear of its parts: once, whichever of several processes says it first.
+// Tests that operators get one health notification, whichever of several processes sends it first.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeBell } from "../../../src/app/base.ts";

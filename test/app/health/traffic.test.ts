@@ -1,4 +1,4 @@
-// In HTTP mode a post of the bot's own shows whether Slack's requests still arrive.
+// Tests that in HTTP mode the bot's own posts show whether Slack's requests still arrive.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { heard, isUnheard, posted, silent } from "../../../src/app/health/traffic.ts";

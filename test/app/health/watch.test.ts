@@ -1,4 +1,4 @@
-// The looks at the bot's parts: what a probe throws or never answers, and news that could not be told at once.
+// Tests health polling when a probe throws or hangs, and when a notification cannot be sent at once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { News } from "../../../src/app/health/step.ts";

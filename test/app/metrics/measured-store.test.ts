@@ -1,4 +1,4 @@
-// What is counted of the store: what became durable, and nothing of what did not.
+// Tests that store metrics count only what was committed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { measuredStore } from "../../../src/app/metrics/measured-store.ts";

@@ -1,4 +1,4 @@
-// The bot's Unix socket: who may ask, what it answers, and what is left by a dead process.
+// Tests the bot's control socket: who may connect, what it answers, and what a dead process leaves behind.
 import assert from "node:assert/strict";
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";

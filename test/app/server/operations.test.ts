@@ -1,4 +1,4 @@
-// The operations listener: alive apart from the main loop, and honest when the main loop is not.
+// Tests that the operations listener runs apart from the main loop, and reports when that loop hangs.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

@@ -1,4 +1,4 @@
-// The pages of a sign-in on a real store and a real listener, between scripted providers and people.
+// Serves the sign-in pages on a real store and listener, with scripted providers and people.
 import type { TestContext } from "node:test";
 import { features } from "../../../src/app/features.ts";
 import { serveWeb } from "../../../src/app/server/serve.ts";

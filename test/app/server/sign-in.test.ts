@@ -1,4 +1,4 @@
-// A Slack account is linked to the subject of whoever is in front of the browser, or not at all.
+// Tests that a Slack account is linked only to the subject of the person at the browser.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

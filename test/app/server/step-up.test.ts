@@ -1,4 +1,4 @@
-// An approval that takes a fresh sign-in is given by exactly that voter, for exactly that plan, once, or not at all.
+// Tests that a step-up approval counts once, and only for that voter and that plan.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";

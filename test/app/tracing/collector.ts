@@ -1,4 +1,4 @@
-// A small OTLP collector on the loopback: takes traces over HTTP with JSON, as the protocol's page says.
+// A small OTLP collector on loopback that accepts traces as JSON over HTTP.
 // Source: opentelemetry.io/docs/specs/otlp/#otlphttp
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,4 @@
-// Traces are off unless they are configured: OpenTelemetry's SDK is not even loaded.
+// Tests that the OpenTelemetry SDK is not loaded unless tracing is configured.
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { test } from "node:test";

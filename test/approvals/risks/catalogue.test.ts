@@ -1,4 +1,4 @@
-// What custom resources of widely used controllers do, and those that nobody has looked up.
+// Tests the risks of custom resources, both those of well-known controllers and unknown ones.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { controllers } from "../../../src/approvals/risks/catalogue/index.ts";

@@ -1,4 +1,4 @@
-// Risks that a change brings, and those that were there before: a policy can ask for either.
+// Tests that a policy can match either the risks that a change adds or those that already existed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";

@@ -1,4 +1,4 @@
-// Planned changes of objects, for the fixtures of risk facts.
+// Builds planned object changes for the risk tests.
 import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";
 import { asClusterName } from "../../../src/core/ids.ts";
 import { at, type JsonObject, textAt } from "../../../src/core/json/json.ts";

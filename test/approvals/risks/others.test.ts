@@ -1,4 +1,4 @@
-// Risk facts about rights, guards, data, availability and exposure: each with what it catches and what it lets pass.
+// Tests risk detection for rights, guards, data, availability and exposure, with matches and near misses.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { riskFactsOf } from "../../../src/approvals/risks/risks.ts";

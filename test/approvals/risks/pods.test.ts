@@ -1,4 +1,4 @@
-// Risk facts see in pods what Pod Security Admission sees: each check with what it catches and what it lets pass.
+// Tests that pod risks match the checks of Pod Security Admission, with matches and near misses.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { deployment, digest, kindsOf, type Manifest, pod, podSpec } from "./make.ts";

@@ -1,4 +1,4 @@
-// What the catalogue newly knows never lets anybody do more: no policy becomes weaker when it grows.
+// Tests that additions to the risk catalogue never weaken a policy.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// The steps of the cases by the real kubectl and Helm, on a real control plane.
+// Runs the steps of the apply cases with the real kubectl and Helm on a real control plane.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

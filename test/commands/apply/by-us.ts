@@ -1,4 +1,4 @@
-// The same by the program: planned, each call sent once, and what was stored compared with what was approved.
+// Runs the apply cases with Countersign: plans, sends each call once, and compares the result with the plan.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { verbs } from "../../../src/commands/index.ts";

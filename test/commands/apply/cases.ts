@@ -1,4 +1,4 @@
-// Manifests that are applied to objects which others made before: how each was made, and what is applied then.
+// Test cases for `apply` on existing objects: how each object was created, and the manifest applied to it.
 
 /** How an object came to be, or was changed: the words of kubectl before `-f -`, or Helm. */
 export type Maker = readonly string[] | "helm";

@@ -1,4 +1,4 @@
-// An object as it is compared with another one that was made by the same steps elsewhere.
+// Normalizes an object so that it can be compared with one made by the same steps elsewhere.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { requestAnnotation } from "../../../src/core/kube/kube.ts";
 import { lastAppliedAnnotation } from "../../../src/kubernetes/normalise.ts";

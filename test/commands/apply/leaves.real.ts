@@ -1,4 +1,4 @@
-// `apply` leaves what `kubectl apply --server-side` leaves, whoever made the object: the same steps by both, side by side.
+// Tests on a real cluster that `apply` gives the same objects as `kubectl apply --server-side`.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { startTestCluster } from "../../cluster/start.ts";

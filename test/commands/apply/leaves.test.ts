@@ -1,4 +1,4 @@
-// `apply` on the stand-in leaves what kubectl left on a real control plane, from the same objects.
+// Tests that `apply` on the sample cluster gives the objects that kubectl gave on a real control plane.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// What kubectl left on a real control plane, kept for the stand-in: node test/commands/apply/recorded.ts writes it again.
+// Reads kubectl's recorded results from a real control plane. `node test/commands/apply/recorded.ts` rewrites them.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isJsonObject, type JsonObject, listAt, mapAt } from "../../../src/core/json/json.ts";

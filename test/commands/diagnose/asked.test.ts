@@ -1,4 +1,4 @@
-// What a diagnosis reads: little of what is well, and more only where a message points to it.
+// Tests that a diagnosis reads little about healthy objects, and more only where a message points to it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

@@ -1,4 +1,4 @@
-// A release that waits for a Job: the Job that gave up is the cause, and the late release its effect.
+// Tests that a failed Job is reported as the cause of the release that waits for it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

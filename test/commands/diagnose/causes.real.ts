@@ -1,4 +1,4 @@
-// Each cause as it happens on a real control plane, and beside it a near miss that gives nothing.
+// Tests each diagnosis cause on a real control plane, with a near miss that must give no finding.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-// What is read for a diagnosis: what stands in the way of what waits, and nothing more where all is well.
+// Tests that a diagnosis collects what blocks a waiting workload, and nothing more for a healthy one.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -1,4 +1,4 @@
-// Each cause of containers that fail, and beside it the near miss that must give nothing.
+// Tests each cause of container failure, with a near miss that must give no finding.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

@@ -1,4 +1,4 @@
-// Custom resources and throttling from the question to the answer, and a cluster that does not answer.
+// Tests diagnosis of custom resources, CPU throttling and an unresponsive cluster.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

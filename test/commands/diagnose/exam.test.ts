@@ -1,4 +1,4 @@
-// The exam of `diagnose`: what it answers rightly stays right.
+// Regression test: `diagnose` keeps its correct answers to the exam cases.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ask, type Named } from "./exam/ask.ts";

@@ -1,4 +1,4 @@
-// A cluster that serves some objects and remembers what it was asked for.
+// A fake cluster that serves given objects and records what was requested.
 import { asClusterName } from "../../../src/core/ids.ts";
 import { textAt } from "../../../src/core/json/json.ts";
 import type { Kind, KubeObject } from "../../../src/core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// Which Jobs and logs of theirs are read for a diagnosis, on a cluster.
+// Tests which Jobs and Job logs a diagnosis reads from a cluster.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deployment } from "./exam/apps.ts";

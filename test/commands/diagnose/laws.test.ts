@@ -1,4 +1,4 @@
-// What holds for every cause, whoever wrote its check.
+// Tests the properties that hold for every diagnosis cause.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

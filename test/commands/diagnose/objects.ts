@@ -1,4 +1,4 @@
-// Objects for diagnoses, written short; each is what the API server serves of it.
+// Short builders of Kubernetes objects for the diagnosis tests, in the form that the API server returns.
 
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import type { Json, JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// What looks odd and is well gives nothing; and of several troubles the one that brings about the others comes first.
+// Tests that odd but healthy states give no finding, and that the root cause of several problems comes first.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose, risksToTell } from "../../../src/commands/diagnose/diagnose.ts";

@@ -1,4 +1,4 @@
-// Since when something fails, where the objects tell only of its last time.
+// Tests how the start of a failure is estimated when objects record only its latest occurrence.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

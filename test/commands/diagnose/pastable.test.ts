@@ -1,4 +1,4 @@
-// What a diagnosis gives to paste into a terminal does nothing else there, whatever a log says.
+// Tests that the shell commands a diagnosis suggests are safe to paste, whatever a log contains.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

@@ -1,4 +1,4 @@
-// Which finding explains which.
+// Tests the ranking of findings: which one explains which.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Cause, Layer } from "../../../src/commands/diagnose/cause.ts";

@@ -1,4 +1,4 @@
-// A real control plane on which troubles are staged, and what a diagnosis says of them.
+// Starts a real control plane for staging problems, and runs diagnoses on it.
 import { randomBytes } from "node:crypto";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";

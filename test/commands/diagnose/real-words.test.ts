@@ -1,4 +1,4 @@
-// Words of real clusters that are easy to misread.
+// Tests diagnosis on messages from real clusters that are easy to misread.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

@@ -1,4 +1,4 @@
-// The scheduler's sentence about a pod that no node takes, as several releases of Kubernetes write it.
+// Tests parsing of the scheduler's "unschedulable" message from several Kubernetes releases.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { nearest, obstacleOf, schedulerWords } from "../../../src/commands/diagnose/scheduler-words.ts";

@@ -1,4 +1,4 @@
-// Programs print secrets as they end: no diagnosis repeats them, nor a half of one.
+// Tests that a diagnosis never repeats a secret from a log, not even in part.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gathering } from "../../../src/commands/diagnose/gather/gathering.ts";

@@ -1,4 +1,4 @@
-// Troubles staged on a real control plane, whose own words the checks have to understand.
+// Tests that the diagnosis checks understand the messages of problems staged on a real control plane.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// No cause is left off the real test bed without a reason.
+// Checks that every diagnosis cause is staged on the real test cluster or has a stated reason why not.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Several troubles at once: the quiet guilty one comes first, and what is well in its own way says nothing.
+// Tests several problems at once: the quiet root cause comes first, and healthy oddities give no finding.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

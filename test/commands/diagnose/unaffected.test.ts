@@ -1,4 +1,4 @@
-// The line that says where nobody needs to search.
+// Tests the line of a diagnosis that lists what is not affected.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

@@ -1,4 +1,4 @@
-// An unsure verdict says what would decide it.
+// Tests that an uncertain diagnosis says what would settle it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnosisLines } from "../../../src/cli/diagnosis-text.ts";

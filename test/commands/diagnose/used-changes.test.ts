@@ -1,4 +1,4 @@
-// A change shortly before the trouble is evidence only where the failing pods use what was changed.
+// Tests that a recent change counts as evidence only if the failing pods use the changed object.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

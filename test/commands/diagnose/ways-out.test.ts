@@ -1,4 +1,4 @@
-// Every command that a diagnosis offers can be typed as it stands.
+// Tests that every command that a diagnosis suggests can be typed as shown.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";

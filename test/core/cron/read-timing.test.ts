@@ -1,4 +1,4 @@
-// The times of schedules as people type them.
+// Tests parsing of typed schedule times.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

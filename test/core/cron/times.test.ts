@@ -1,4 +1,4 @@
-// When schedules act on the days of 2026 when clocks change. All moments are in UTC.
+// Tests when schedules fire on the daylight saving days of 2026. All instants are in UTC.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { backAt, isDayOf, nextTime } from "../../../src/core/cron/times.ts";

@@ -1,4 +1,4 @@
-// A file that the first process makes and everybody reads: whole, once, for its owner alone.
+// Tests a file that the first process creates and all read: written atomically, once, and for its owner only.
 import assert from "node:assert/strict";
 import fs, { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";

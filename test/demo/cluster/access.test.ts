@@ -1,4 +1,4 @@
-// Who may do what: tokens, RBAC, impersonation and the reviews.
+// Tests the sample cluster's tokens, RBAC, impersonation and access reviews.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { at, type JsonObject } from "../../../demo/cluster/json.ts";

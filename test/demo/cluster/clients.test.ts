@@ -1,4 +1,4 @@
-// Real clients: @kubernetes/client-node, and what discovery tells them.
+// Tests the sample cluster and its discovery with @kubernetes/client-node.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import {

@@ -1,4 +1,4 @@
-// CustomResourceDefinitions: their kinds are served, checked, defaulted, applied and scaled.
+// Tests that the sample cluster serves, validates, defaults, applies and scales custom resources.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asObjects, at, type JsonObject } from "../../../demo/cluster/json.ts";

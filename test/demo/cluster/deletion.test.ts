@@ -1,4 +1,4 @@
-// Deleting: preconditions, finalizers, what belongs to the deleted, and namespaces.
+// Tests deletion in the sample cluster: preconditions, finalizers, dependents and namespaces.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { at } from "../../../demo/cluster/json.ts";

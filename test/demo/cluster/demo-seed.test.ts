@@ -1,4 +1,4 @@
-// The demo's cluster: what a newcomer finds, and that it goes on where it stopped.
+// Tests the initial content of the demo's cluster, and that it resumes where it stopped.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// The faults that tests order, and what the server remembers of requests.
+// Tests the sample cluster's injected faults and its request log.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type Fixture, startFixture } from "./fixture.ts";

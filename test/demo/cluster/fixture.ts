@@ -1,4 +1,4 @@
-// A sample cluster on a stepped clock with three users, and requests to it, for the tests of this folder.
+// Starts a sample cluster with a stepped clock and three users, and sends requests to it.
 import { type SampleCluster, type SampleClusterOptions, startSampleCluster } from "../../../demo/cluster/cluster.ts";
 import { asObject, at, type Json, type JsonObject } from "../../../demo/cluster/json.ts";
 

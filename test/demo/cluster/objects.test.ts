@@ -1,4 +1,4 @@
-// Creating, reading, replacing and listing objects as a real API server does.
+// Tests that the sample cluster creates, reads, replaces and lists objects as a real API server does.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asObjects, at } from "../../../demo/cluster/json.ts";

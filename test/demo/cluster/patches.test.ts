@@ -1,4 +1,4 @@
-// The four kinds of patch, and what each refuses.
+// Tests the sample cluster's four patch types, and what each refuses.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asObjects, at } from "../../../demo/cluster/json.ts";

@@ -1,4 +1,4 @@
-// Pods: how they start, crash, write logs, are evicted and end.
+// Tests how pods in the sample cluster start, crash, log, are evicted and end.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asObjects, asString, at, type JsonObject } from "../../../demo/cluster/json.ts";

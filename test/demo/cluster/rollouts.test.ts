@@ -1,4 +1,4 @@
-// Deployments, StatefulSets, DaemonSets and Jobs progress as the real controllers make them.
+// Tests that Deployments, StatefulSets, DaemonSets and Jobs progress as under the real controllers.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asObjects, asString, at, type JsonObject } from "../../../demo/cluster/json.ts";

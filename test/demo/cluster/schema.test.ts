@@ -1,4 +1,4 @@
-// The small pure parts: quantities, duplicate keys, field sets and types.
+// Tests the sample cluster's quantities, duplicate key detection, field sets and types.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fromFieldsV1, paths, pathText, toFieldsV1 } from "../../../demo/cluster/apply/field-set.ts";

@@ -1,4 +1,4 @@
-// Server-side apply: who owns which field, what is removed, and what is refused.
+// Tests server-side apply in the sample cluster: field ownership, removal and conflicts.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asObjects, at, type JsonObject } from "../../../demo/cluster/json.ts";

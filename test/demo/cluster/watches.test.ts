@@ -1,4 +1,4 @@
-// Watches: what they send, in which order, and how they end.
+// Tests the sample cluster's watches: their events, order and termination.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { asString, at, type JsonObject } from "../../../demo/cluster/json.ts";

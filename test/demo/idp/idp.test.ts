@@ -1,4 +1,4 @@
-// The demo's identity provider as a browser and a program see it: pages, refusals, codes, cookies.
+// Tests the demo's identity provider: pages, refusals, codes and cookies.
 import assert from "node:assert/strict";
 import { createHash, createPublicKey, type JsonWebKeyInput, randomBytes, verify } from "node:crypto";
 import { after, before, test } from "node:test";

@@ -1,4 +1,4 @@
-// What the demo's identity provider shows next: a table over sessions, prompts, ages and demanded strengths.
+// Tests the next sign-in step of the demo's identity provider for each session, prompt, age and required level.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Next, nextOf, type Session, type Visit } from "../../../demo/idp/next.ts";

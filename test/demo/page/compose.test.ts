@@ -1,4 +1,4 @@
-// What the compose box offers and what sending means, as in Slack.
+// Tests the local Slack's compose box: its completions, and what sending does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { complete } from "../../../demo/slack/page/completion.js";

@@ -1,4 +1,4 @@
-// Markdown and rich text are read into the same tree, with the same care for addresses.
+// Tests that Markdown and rich text parse to the same tree, with the same link safety.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseMarkdown } from "../../../demo/slack/page/text/markdown-tree.js";

@@ -1,4 +1,4 @@
-// mrkdwn is read as Slack reads it, and hostile text stays text.
+// Tests that mrkdwn is parsed as Slack parses it, and that hostile text stays text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

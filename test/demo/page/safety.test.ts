@@ -1,4 +1,4 @@
-// The page's own source holds to its rules: no markup from data, nothing from elsewhere, every file it names is there.
+// Checks the page's source: no markup from data, no external resources, and no missing files.
 import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";

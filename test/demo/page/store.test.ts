@@ -1,4 +1,4 @@
-// What each person saw and left open stays theirs, and doing an event twice changes nothing.
+// Tests that the page keeps each user's view state separate, and that events are idempotent.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ModalView } from "@slack/types";

@@ -1,4 +1,4 @@
-// What the tests of the page's text formats share: a fixed clock, and walks over a tree.
+// Helpers for the tests of the page's text formats: a fixed clock and tree walkers.
 import type { TextNode } from "../../../demo/slack/page/text/tree.d.ts";
 
 export const clock = { nowMs: Date.UTC(2026, 10, 21, 12, 0, 0), timeZone: "UTC", locale: "en-US" };

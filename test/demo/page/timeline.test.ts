@@ -1,4 +1,4 @@
-// Which messages stand where, which are grouped, and which count as unread.
+// Tests how the page orders and groups messages, and which count as unread.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isCompact, repliesOf, topLevel, unreadCount } from "../../../demo/slack/page/timeline.js";

@@ -1,4 +1,4 @@
-// view.state.values has exactly Slack's shape, and what Slack's client refuses is refused.
+// Tests that view.state.values has Slack's exact shape, and that input is validated as Slack's client does.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkAnswers } from "../../../demo/slack/page/blocks/view-check.js";

@@ -1,4 +1,4 @@
-// A real Bolt app on a local Slack, for the tests of the local Slack itself.
+// Starts a real Bolt app on a local Slack, for the tests of the local Slack itself.
 import { App, LogLevel, SocketModeReceiver } from "@slack/bolt";
 import type { HandClock } from "../../../demo/slack/clock.ts";
 import { handClock } from "../../../demo/slack/clock.ts";

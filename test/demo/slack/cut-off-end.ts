@@ -1,4 +1,4 @@
-// A process of its own, for the faults' test: a call is reset, or its answer lost, while the connection's FIN is being sent.
+// Child process for the fault tests: resets a call, or loses its response, while the FIN is being sent.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";

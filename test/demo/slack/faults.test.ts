@@ -1,4 +1,4 @@
-// Faults on order reach the real clients as the network's and Slack's own faults do.
+// Tests that real clients see the local Slack's injected faults as network or Slack faults.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// HTTP mode: a real Bolt app takes signed requests; bad answers, retries and replays are as Slack makes them.
+// Tests the local Slack's HTTP mode with a real Bolt app: signed requests, bad responses, retries and replays.
 import assert from "node:assert/strict";
 import { createServer, type IncomingHttpHeaders, Server } from "node:http";
 import { after, before, describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// Every limit of Slack on blocks, views and messages is enforced, one past it refused and the limit itself taken.
+// Tests that the local Slack accepts blocks, views and messages at each of Slack's limits and refuses one more.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { checkBlocks } from "../../../demo/slack/check/blocks.ts";

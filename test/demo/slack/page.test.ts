@@ -1,4 +1,4 @@
-// What the browser page is served: its state, its stream of changes, its acts; and nothing to other sites.
+// Tests the page's API (state, change stream, actions), and that other sites cannot use it.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

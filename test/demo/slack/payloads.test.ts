@@ -1,4 +1,4 @@
-// The payloads have the fields of Slack's documentation: commands, events, actions, submissions, suggestions.
+// Tests that the local Slack's payloads have the fields that Slack documents.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import { type HandClock, handClock } from "../../../demo/slack/clock.ts";

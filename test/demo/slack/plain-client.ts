@@ -1,4 +1,4 @@
-// Talks to a local Slack without any Slack library: raw calls to the Web API, and a bare WebSocket peer.
+// A client for the local Slack without any Slack library: raw Web API calls and a plain WebSocket.
 import { WebSocket } from "ws";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
 import { isObj, objOf, parseJson, textOf } from "../../../demo/slack/read.ts";

@@ -1,4 +1,4 @@
-// "Sign in with Slack" at the local Slack: what its page asks, whom it lets through, and what the exchange refuses.
+// Tests the local "Sign in with Slack": its page, who may sign in, and what the code exchange refuses.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { handClock } from "../../../demo/slack/clock.ts";

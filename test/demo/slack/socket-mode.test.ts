@@ -1,4 +1,4 @@
-// A real Bolt app on the local Slack by Socket Mode: commands, buttons, modals, acknowledgements in time.
+// Tests the local Slack's Socket Mode with a real Bolt app: commands, buttons, modals and acknowledgements.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";

@@ -1,4 +1,4 @@
-// What wears out: triggers, response URLs, acknowledgement times, rate limits; and events that are tried again.
+// Tests the local Slack's expiring triggers and response URLs, acknowledgement deadlines, rate limits and retries.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import { type HandClock, handClock } from "../../../demo/slack/clock.ts";

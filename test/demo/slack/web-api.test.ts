@@ -1,4 +1,4 @@
-// The Web API of the local Slack: tokens, scopes, membership, authorship, threads, pages of results, as documented.
+// Tests the local Slack's Web API: tokens, scopes, membership, authorship, threads and pagination.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { WebClient } from "@slack/web-api";

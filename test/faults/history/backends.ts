@@ -1,4 +1,4 @@
-// What the bot keeps its record in: every part of the programme that is about the record runs on each of these.
+// Lists the store backends that the fault tests run on.
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { TestContext } from "node:test";

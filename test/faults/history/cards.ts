@@ -1,4 +1,4 @@
-// I6, of cards: once every message has gone out, each request has one card that counts, and it shows what the record says.
+// Checks invariant I6 for cards: after delivery, each request has one current card, which matches the audit log.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { Finding, ShownCard } from "./history.ts";
 import type { Read } from "./read.ts";

@@ -1,4 +1,4 @@
-// Every random choice of a fault run, from one printed seed: the same seed makes the same choices.
+// A seeded random generator for fault runs. The same printed seed repeats the same choices.
 import { randomInt } from "node:crypto";
 
 export interface Chance {

@@ -1,4 +1,4 @@
-// The checker finds each broken invariant in a history made by hand, and nothing in the honest one.
+// Tests that the history checker finds each broken invariant in a constructed history, and none in a clean one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { vkeyOf } from "../../../src/audit/note.ts";

@@ -1,4 +1,4 @@
-// The one checker: all invariants over a recorded history. Pure; nothing of it knows how the history came about.
+// Checks all invariants over a recorded history. It is pure and does not know how the history was produced.
 import { stale } from "./cards.ts";
 import type { Finding, History } from "./history.ts";
 import { read } from "./read.ts";

@@ -1,4 +1,4 @@
-// People enough that several requests can be lived at once: Slack shows a person one form at a time, so each lane has its own.
+// Provides enough users for concurrent requests. Slack shows a user one form at a time, so each has its own team.
 import type { TestContext } from "node:test";
 import { defaultUsers, person } from "../../../demo/slack/seed.ts";
 import { startTown, type Town, type TownOptions } from "../../support/town.ts";

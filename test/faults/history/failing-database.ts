@@ -1,4 +1,4 @@
-// A database behind a port that stays: the server there can die, come back, or give way to a standby of its own.
+// A PostgreSQL server behind a fixed port that can die, restart or fail over to a standby.
 import type { TestContext } from "node:test";
 import { freshDatabase, sql } from "../../postgres/fresh.ts";
 import { type Server, startServer } from "../../postgres/server.ts";

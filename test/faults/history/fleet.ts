@@ -1,4 +1,4 @@
-// The bots of one record on one clock: after a kill the survivor goes on, or else a new process does.
+// Runs bots that share one store and one clock. After a kill, a survivor or a new process takes over.
 
 import type { TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// What a fault run leaves behind: who did what at the front, what the cluster saw, the audit log, and everything that was said.
+// The types of a fault run's history: user actions, cluster calls, the audit log and all output.
 
 /** What somebody meant to do in Slack. */
 export type Deed =

@@ -1,4 +1,4 @@
-// When a bot has nothing under way any more: asked over its socket, as the command line asks.
+// Waits until a bot is idle, by polling its control socket.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findBot } from "../../../src/app/server/control-client.ts";

@@ -1,4 +1,4 @@
-// A failing history is kept as a file, named in the error, and checked again by `npm run test:faults -- --replay FILE`.
+// Saves a failing history to a file, which `npm run test:faults -- --replay FILE` checks again.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";

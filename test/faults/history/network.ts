@@ -1,4 +1,4 @@
-// A town whose bot reaches Kubernetes, Slack's Web API and Slack's socket each through a fault proxy.
+// Starts a test environment in which the bot reaches Kubernetes and Slack's API and socket through fault proxies.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";

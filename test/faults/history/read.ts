@@ -1,4 +1,4 @@
-// The history made easy to ask: records by request, calls by the request that they are for, deeds with their ends.
+// Indexes a history for the checks: records and cluster calls by request, and user actions with their outcomes.
 import { prunedSeq } from "../../../src/audit/entry.ts";
 import { readPruning } from "../../../src/audit/pruning/record.ts";
 import type { RequestId } from "../../../src/core/ids.ts";

@@ -1,4 +1,4 @@
-// I5 and I6: access ends, the log verifies against the anchors, and what somebody was told stands in it.
+// Checks invariants I5 and I6: access expires, the audit log verifies, and it holds what users were told.
 
 import type { Finding } from "./history.ts";
 import type { Read } from "./read.ts";

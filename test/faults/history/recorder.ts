@@ -1,4 +1,4 @@
-// Acts at the front and writes down what was meant, what Slack was told, and what the cluster saw: a history in the making.
+// Performs user actions in Slack and records them, the bot's replies and the cluster's calls as a history.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";

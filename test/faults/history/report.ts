@@ -1,4 +1,4 @@
-// The figures of a part, demanded and reached: printed at the end of the whole programme, and as diagnostics of the test.
+// Reports the required and achieved figures of each fault test, as test diagnostics and in the final table.
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import type { TestContext } from "node:test";
 

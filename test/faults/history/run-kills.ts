@@ -1,4 +1,4 @@
-// The runbooks that F12 interrupts, what each must write, and the points at which the bot is killed.
+// The runbooks that F12 interrupts, their expected writes, and the points at which the bot is killed.
 import { DEMO_BROKEN_IMAGES } from "../../../demo/cluster/seed/demo.ts";
 import type { CrashPoint } from "../../support/bot-child.ts";
 import { jobOf } from "../../support/procedures.ts";

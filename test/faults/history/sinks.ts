@@ -1,4 +1,4 @@
-// I7 and I8: nothing secret anywhere, and Slack is answered in time or gets one effect for all its tries.
+// Checks invariants I7 and I8: no secret leaks, and Slack is acknowledged in time with one effect for all retries.
 import type { Finding } from "./history.ts";
 import type { Read } from "./read.ts";
 

@@ -1,4 +1,4 @@
-// How much of a part is run: in miniature, as CI does, or whole.
+// Chooses the size of a fault test: reduced, as in CI, or full.
 
 /** `npm run test:faults -- --minutes N`: under five it is the miniature. */
 export const isWhole = process.env.FAULT_SIZE === "whole";

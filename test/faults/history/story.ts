@@ -1,4 +1,4 @@
-// A request as people live it: asked for unless it stands there, voted on while it waits, watched until it ends.
+// Drives a request as users would: submits it unless it exists, votes while it is pending, and waits for its end.
 import type { Message } from "../../../demo/slack/records.ts";
 import { ana, ben, finn, type Town } from "../../support/town.ts";
 import { keep } from "./keep.ts";

@@ -1,4 +1,4 @@
-// Stands between Slack and the bot in HTTP mode and keeps every genuine request, byte for byte, to be played again.
+// A proxy between Slack and the bot in HTTP mode that records each genuine request, byte for byte, for replay.
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import type { TestContext } from "node:test";

@@ -1,4 +1,4 @@
-// Whether the log of a history is whole, by the program that anybody would verify it with.
+// Verifies the audit log of a history with the same verifier that users run.
 import { parseVkey } from "../../../src/audit/note.ts";
 import { verifyLog } from "../../../src/audit/verify.ts";
 import type { History } from "./history.ts";

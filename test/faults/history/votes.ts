@@ -1,4 +1,4 @@
-// I3: nothing ran without enough distinct people, who did approve it at the front and still counted when it ran.
+// Checks invariant I3: nothing ran without enough distinct approvers who really voted and were still eligible.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding, History } from "./history.ts";
 import { callName, type Op, type Read } from "./read.ts";

@@ -1,4 +1,4 @@
-// I1, I2 and I4: no write without its intent, none twice, and none whose end nobody says.
+// Checks invariants I1, I2 and I4: every write has an intent, happens once, and has a recorded outcome.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding } from "./history.ts";
 import { callName, type Read } from "./read.ts";

@@ -1,4 +1,4 @@
-// The life of a grant: tables of its steps, and laws that hold whatever happens in whatever order.
+// Tests the lifecycle of an access grant, with tables of steps and properties that hold in any order of events.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// A grant's kubeconfig is shown once, on a page, to the linked subject of its holder; it is kept and told nowhere else.
+// Tests that a grant's kubeconfig is shown once, on a page, to its holder, and is stored or sent nowhere else.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Whose agent it is: which access tokens are let in, and what all others are answered.
+// Tests which agent access tokens are accepted, and the response to all others.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// What a caller sends is understood whole or refused, and people see all of it.
+// Tests that an approval service request is parsed fully or refused, and that approvers see all of it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changeView } from "../../../src/changes/view.ts";

@@ -1,4 +1,4 @@
-// When a report comes: by the clocks of its zone, each time once, also where they change.
+// Tests that a report runs once at each local time of its zone, also across daylight saving changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { timesAround } from "../../../src/features/checks/reports/times.ts";

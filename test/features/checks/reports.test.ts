@@ -1,4 +1,4 @@
-// A report's job: whatever ends it in between, its answer comes once; and what an outage kept is news for an hour.
+// Tests that a report posts once despite kills, and that after an outage only the last hour's newest one is sent.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { AccountConfig, ReportConfig } from "../../../src/core/config/config.ts";

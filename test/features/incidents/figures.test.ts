@@ -1,4 +1,4 @@
-// `incidents`: the list, the figures and their plots.
+// Tests the verb `incidents`: its list, statistics and plots.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { listIncidents } from "../../../src/commands/incidents/list.ts";

@@ -1,4 +1,4 @@
-// The store may be what is down. Reads in an incident's channel go on.
+// Tests that reads in an incident channel still work while the store hangs or is down.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// An incident's times and powers, and what alerts are read as.
+// Tests an incident's times and powers, and how alerts are parsed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { incidents } from "../../../src/config/sections/incidents.ts";

@@ -1,4 +1,4 @@
-// The jobs of a report on a real store, while Slack or the draft fails.
+// Tests the jobs of an incident report on a real store while Slack or the draft fails.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { noRequest } from "../../../src/core/ids.ts";

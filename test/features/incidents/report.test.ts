@@ -1,4 +1,4 @@
-// The drafted report, whatever people wrote and whatever happened.
+// Tests the drafted incident report for any user text and any course of events.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

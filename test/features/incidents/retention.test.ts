@@ -1,4 +1,4 @@
-// Retention takes finished incidents, after it has copied them to the archive.
+// Tests that retention deletes finished incidents only after it has copied them to the archive.
 
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// When a gate is open, and what the configuration and the policy make of it.
+// Tests when a data quality gate is open, and how the configuration and the policy use it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

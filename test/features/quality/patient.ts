@@ -1,4 +1,4 @@
-// On a loaded machine Slack's three seconds for opening a form can pass. A person then presses the button again.
+// Retries a vote when Slack's three seconds for opening a form expire on a busy machine.
 import type { Place } from "../../support/town.ts";
 
 const mostTries = 3;

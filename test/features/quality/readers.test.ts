@@ -1,4 +1,4 @@
-// What is read from a Job's log, on results of the real tools.
+// Tests parsing of validation results from a Job's log, on output of the real tools.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withoutRows } from "../../../src/core/messages/without-rows.ts";

@@ -1,5 +1,5 @@
-// Results that the real tools wrote for a table of four rows: Great Expectations 1.25.0, and dbt 1.11.16 on DuckDB.
-// Only the paths in them were changed. A wrong value in the table begins with ROW-.
+// Loads real output of Great Expectations 1.25.0 and dbt 1.11.16 on DuckDB for a table of four rows.
+// Only the paths were changed. A wrong value in the table begins with ROW-.
 import { readFileSync } from "node:fs";
 
 /** As if it had been made at that time. */

@@ -1,4 +1,4 @@
-// A log system finds single lines of a validation's result. None of them may show a row.
+// Tests that a log search never shows table rows from single lines of a validation result.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { searchLogs } from "../../../src/commands/cluster/logs/search-logs.ts";

@@ -1,4 +1,4 @@
-// The real API server without a kubectl process for each call, and with the logs of pods that ran on this machine.
+// Calls the real API server without a kubectl process per call, and serves the logs of locally run pods.
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { createServer, request } from "node:https";

@@ -1,5 +1,5 @@
-// A stand-in kubelet: it runs the command of a pod as a local process, and reports how that ended.
-// No image is pulled, so the programs are this machine's.
+// A fake kubelet that runs a pod's command as a local process and reports its exit.
+// It pulls no image, so it uses this machine's programs.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The runbooks of deploy/runbooks/, with the rights that are shipped beside them. One story on one database: the failover ends it.
+// Tests the runbooks in deploy/runbooks/ with their shipped RBAC. They share one database; the failover runs last.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// What docs/use/shipped-runbooks.md asks for, on the real API server and a real PostgreSQL with a standby; and a bot with those runbooks.
+// Sets up what docs/use/shipped-runbooks.md requires, on a real API server and PostgreSQL with a standby, and a bot.
 import { chmodSync, globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";

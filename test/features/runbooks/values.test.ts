@@ -1,4 +1,4 @@
-// The values of a run: how they are read, and how they are filled in.
+// Tests how the parameter values of a runbook run are parsed and substituted.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

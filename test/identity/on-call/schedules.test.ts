@@ -1,4 +1,4 @@
-// Schedules are asked now and then, remembered for a while, and fail closed; whoever is on shift is known by it.
+// Tests that on-call schedules are polled, cached and fail closed, and that they identify who is on call.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Shift, ShiftSource } from "../../../src/core/ports/on-call.ts";

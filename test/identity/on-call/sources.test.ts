@@ -1,4 +1,4 @@
-// The keepers of shifts: the contract on each of them, and what each does with answers that are wrong.
+// Runs the on-call contract on each source, and tests how each handles bad responses.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

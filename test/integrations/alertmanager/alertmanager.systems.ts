@@ -1,4 +1,4 @@
-// What the stand-in claims of Alertmanager, on a real one: the same questions, silences and mistakes.
+// Checks the fake Alertmanager's behaviour against a real one: the same queries, silences and errors.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { EffectChange } from "../../../src/core/records/plan.ts";

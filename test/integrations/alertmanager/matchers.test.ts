@@ -1,4 +1,4 @@
-// Matchers as people type them, and as Alertmanager gets them.
+// Tests how typed matchers are parsed and sent to Alertmanager.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// Debian's own Alertmanager on the loopback with two alerts, one of which inhibits the other; it ends with its test.
+// Starts Debian's Alertmanager on loopback for one test, with two alerts of which one inhibits the other.
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Debian's Alertmanager fires the webhook, with the receiver that docs/use/incidents/incidents.md shows.
+// Tests the alert webhook with Debian's Alertmanager and the receiver from docs/use/incidents/incidents.md.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { alertStory, relaxedByAlerts } from "../../support/alert-story.ts";

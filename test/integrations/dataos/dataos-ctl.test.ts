@@ -1,4 +1,4 @@
-// A pasted line of dataos-ctl does the same here, or is refused with the command that does.
+// Tests that a pasted dataos-ctl command does the same here, or is refused with the equivalent command.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// Plans and effects of DataOS on its stand-in, without a bot: manifests, secrets, and a server that is stuck, lying or gone.
+// Tests DataOS plans and effects on its fake: manifests, secrets, and a stuck, lying or unreachable server.
 import assert from "node:assert/strict";
 import { after, test as plainTest } from "node:test";
 import { effectView } from "../../../src/changes/effect.ts";

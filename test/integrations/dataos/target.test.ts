@@ -1,4 +1,4 @@
-// DataOS use cases: the contract of access targets, and what is DataOS' own.
+// Runs the access target contract on DataOS use cases, plus tests specific to DataOS.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { useCaseName } from "../../../src/core/config/access-targets.ts";

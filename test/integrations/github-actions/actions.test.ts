@@ -1,4 +1,4 @@
-// GitHub Actions without a bot: tokens, logs, inputs, and following a run on good and bad days.
+// Tests the GitHub Actions client without a bot: tokens, logs, inputs, and watching a run through failures.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// The stand-in behind GitHub's rules for Apps: a valid JWT buys a token, and only that token opens the repository.
+// Serves the fake GitHub with App authentication: a valid JWT gets a token, which alone opens the repository.
 import { generateKeyPairSync, verify } from "node:crypto";
 import { sampleAppId, standIn } from "../../../src/integrations/github-actions/stand-in.ts";
 import { startTlsApi } from "../../support/tls-api.ts";

@@ -1,4 +1,4 @@
-// GitHub teams: the contract of access targets, and what is GitHub's own.
+// Runs the access target contract on GitHub teams, plus tests specific to GitHub.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// Annotations of changes that ran: each once, whatever Grafana answered, and none before its change is recorded.
+// Tests that each executed change is annotated in Grafana once, and only after it is recorded.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

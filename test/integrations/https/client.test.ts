@@ -1,4 +1,4 @@
-// The client that all outside systems share: where http is spoken, and what is told of a server's “no”.
+// Tests the shared HTTP client of external systems: where plain HTTP is allowed, and how errors are reported.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { type AddressInfo, createServer as createPlainServer } from "node:net";

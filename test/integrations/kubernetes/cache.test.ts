@@ -1,4 +1,4 @@
-// The cache keeps little, counts right, and answers from what it keeps.
+// Tests that the Kubernetes cache stores little, counts correctly and answers from its own data.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";

@@ -1,4 +1,4 @@
-// What is read of the certificate in a Secret.
+// Tests what is read from the certificate in a Secret.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { certificateIn } from "../../../src/integrations/kubernetes/certificate.ts";

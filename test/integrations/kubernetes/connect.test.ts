@@ -1,4 +1,4 @@
-// Which kubeconfigs are used, and which never are.
+// Tests which kubeconfigs are accepted and which are refused.
 import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

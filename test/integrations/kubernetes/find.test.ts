@@ -1,4 +1,4 @@
-// What was made a moment ago is found although the caches do not know it, and only then is the server asked.
+// Tests that a just-created object is found by asking the server, which happens only on a cache miss.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ClusterName } from "../../../src/core/ids.ts";

@@ -1,4 +1,4 @@
-// Following one object: over broken watches, never to another object of its name, never longer than asked.
+// Tests watching one object: it survives broken watches, ignores a namesake and stops on time.
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
 import { afterEach, beforeEach, describe, test } from "node:test";

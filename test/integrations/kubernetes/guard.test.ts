@@ -1,4 +1,4 @@
-// Which object a call's path is about, and which bodies carry the request's annotation.
+// Tests which object a call's path refers to, and which bodies carry the request's annotation.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Call } from "../../../src/core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// Webhooks and validation quote what they refuse: the value of a Secret is not told again.
+// Tests that Secret values quoted in webhook and validation errors are redacted.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Which cluster it is: asked of the cluster once, and a missing right is named.
+// Tests that a cluster's identity is fetched once, and that a missing right is named.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// What people are called in a cluster: by claims and groups of their sign-in, and never as what only the cluster may name.
+// Tests mapping sign-in claims and groups to cluster identities, and that reserved names are never used.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accountPerson } from "../../../src/core/account.ts";

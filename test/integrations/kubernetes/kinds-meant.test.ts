@@ -1,4 +1,4 @@
-// A word for a kind means one kind, or says which ones it could mean.
+// Tests that a typed kind resolves to one kind, or that the candidates are listed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asClusterName } from "../../../src/core/ids.ts";

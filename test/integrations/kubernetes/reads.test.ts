@@ -1,4 +1,4 @@
-// Reads against scripted answers: older discovery, logs, usage, tables, reviews.
+// Tests Kubernetes reads against scripted responses: legacy discovery, logs, usage, tables and reviews.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import { asClusterName } from "../../../src/core/ids.ts";

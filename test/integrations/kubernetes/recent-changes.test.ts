@@ -1,4 +1,4 @@
-// The memory of recent changes: little for each object, bounded, without noise, and honest about what it did not see.
+// Tests that the recent-changes buffer is small, bounded and free of noise, and reports its gaps.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";

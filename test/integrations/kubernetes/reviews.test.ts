@@ -1,4 +1,4 @@
-// What somebody may see is asked once for many, kept for half a minute, and gone then.
+// Tests that access reviews are shared between callers and cached for half a minute.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Access } from "../../../src/core/kube/access.ts";

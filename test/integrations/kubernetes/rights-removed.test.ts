@@ -1,4 +1,4 @@
-// A right that was taken away shows in answers from the caches within 30 s; until something is known, nothing is answered.
+// Tests that cached answers reflect a revoked right within 30 s, and that nothing is answered while unknown.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// What one person's question has read serves others who may read it too, for a second, and nobody else.
+// Tests that a read is shared for one second, and only with people who may read the same data.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

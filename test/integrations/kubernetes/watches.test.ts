@@ -1,4 +1,4 @@
-// The caches over watches that break in every way: they go on, and say when they are not live.
+// Tests that the caches recover from every kind of broken watch, and report when they are stale.
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
 import { afterEach, beforeEach, describe, test } from "node:test";

@@ -1,4 +1,4 @@
-// Reads and writes against a server that fails in every way: what is known is said, and nothing more.
+// Tests that reads and writes against a failing API server report only what is known about the outcome.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
 import { type JsonObject, textAt } from "../../../src/core/json/json.ts";

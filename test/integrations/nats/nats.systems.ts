@@ -1,4 +1,4 @@
-// The broker's contract on both real servers, and the rules for addresses, credentials and certificates.
+// Runs the broker contract on both real NATS servers, and tests addresses, credentials and certificates.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { BrokerAddress } from "../../../src/core/ports/broker.ts";

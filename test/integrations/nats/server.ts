@@ -1,4 +1,4 @@
-// A real NATS server on the loopback: Debian's, or a current one built from the pinned module. It ends with its test.
+// Starts a real NATS server on loopback for one test: Debian's, or a current one built from the pinned module.
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

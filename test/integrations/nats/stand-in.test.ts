@@ -1,4 +1,4 @@
-// The broker in memory keeps the contract of NATS.
+// Runs the broker contract on the in-memory broker.
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../../src/integrations/nats/stand-in.ts";
 import { brokerContract } from "../../contracts/broker.ts";

@@ -1,4 +1,4 @@
-// An OpenID Provider that is honest until it is told what to get wrong; it signs with node:crypto alone.
+// An OpenID Provider that behaves correctly until a test tells it what to get wrong. It signs with node:crypto.
 import { createHash, createHmac, generateKeyPairSync, type KeyObject, randomBytes, sign } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";

@@ -1,4 +1,4 @@
-// Every wrong answer of an OpenID Provider is refused by name, and an honest one among them is taken.
+// Tests that each invalid response of an OpenID Provider is refused with its reason, and a valid one is accepted.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

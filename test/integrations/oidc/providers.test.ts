@@ -1,4 +1,4 @@
-// Tokens of the shapes that real providers send to whoever asks for a fresh, strong sign-in, and only on the requests that make them.
+// Tests step-up with the token shapes of real providers, each sent only for the requests that produce it.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// What can never work as a provider's settings is said at the start; secrets that are too short are a fault.
+// Tests that unusable provider settings are reported at start-up, and that short secrets are a fault.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addressProblem } from "../../../src/integrations/oidc/address.ts";

@@ -1,4 +1,4 @@
-// A step-up is met only by what the ID token itself says, and a refusal names the demand that was not met.
+// Tests that only the ID token's own claims satisfy a step-up, and that a refusal names the unmet requirement.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// One sign-in at the hostile provider, as a browser and the bot would make it.
+// Performs one sign-in at the hostile provider, acting as both the browser and the bot.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import type {

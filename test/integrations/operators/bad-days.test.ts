@@ -1,4 +1,4 @@
-// The bad days of operators, on the broker in memory.
+// Runs the operator failure tests on the in-memory broker.
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { brokerInMemory } from "../../../src/integrations/nats/stand-in.ts";
 import { badDays } from "./bad-days.ts";

@@ -1,4 +1,4 @@
-// The bot's effects and the kit together, when the broker, the operator or its platform fails: nothing runs twice.
+// Shared tests that nothing runs twice when the broker, an operator or its platform fails.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// From a form's field to the value that an operator gets, through the text of a command.
+// Tests how a form field becomes command text and then the value that an operator receives.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

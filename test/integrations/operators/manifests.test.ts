@@ -1,4 +1,4 @@
-// Wrong manifests, schemas and values are refused with their path, before anything is sent.
+// Tests that invalid operator manifests, schemas and values are refused with their path before anything is sent.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// Operators on both real NATS servers: the whole bot under the documented permissions, a restart, and the bad days.
+// Tests operators on both real NATS servers: the bot with the documented permissions, a restart, and failures.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";

@@ -1,4 +1,4 @@
-// A platform without any idempotency of its own, so that a second start shows; and manifests for its operator.
+// A fake platform without idempotency, so that a second start is visible, and manifests for its operator.
 import { stringify } from "yaml";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { manifestOf } from "../../../src/operator-kit/manifest.ts";

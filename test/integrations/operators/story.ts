@@ -1,4 +1,4 @@
-// The whole bot with an operator of the kit: the same story on the broker in memory and on real NATS servers.
+// The whole-bot scenario with an operator-kit operator, shared by the in-memory broker and real NATS servers.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import type { Message } from "../../../demo/slack/records.ts";

@@ -1,4 +1,4 @@
-// A plot's text is text, whatever stands in it, and its lines are what was measured.
+// Tests that a plot escapes any text and draws the measured values.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Picture } from "../../../src/core/messages/picture.ts";

@@ -1,4 +1,4 @@
-// A plot's lines claim nothing that was not measured.
+// Tests that a plot's lines show no values that were not measured.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { burstIn } from "../../../src/commands/cluster/logs/log-plot.ts";

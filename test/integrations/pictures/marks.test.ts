@@ -1,4 +1,4 @@
-// Plots mark releases and requests, for who may know of them.
+// Tests that plots mark releases and requests only for people who may see them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { carriedOut, releases, withMarks } from "../../../src/commands/cluster/changes/marks.ts";

@@ -1,4 +1,4 @@
-// How Prometheus and what speaks its language answer badly, and what people then read.
+// Tests the messages shown for bad responses from Prometheus and compatible servers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// Prometheus as a gauge, opened by the seam.
+// Tests Prometheus as a gauge, opened through the external system interface.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { prometheus } from "../../../src/integrations/prometheus/index.ts";

@@ -1,4 +1,4 @@
-// A Prometheus narrowed to a cluster: its queries, targets, rules and canary measurements.
+// Tests a Prometheus scoped to one cluster: its queries, targets, rules and canary measurements.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { checkClusterLabel } from "../../../src/cli/doctor/cluster-labels.ts";

@@ -1,4 +1,4 @@
-// Queries with a name: their text is PromQL whatever the names are, and no name is taken for PromQL that means something.
+// Tests that named queries give valid PromQL for any names, and that a name is never mistaken for PromQL.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// What `metrics` plots beside the values, and what it says where there are too many.
+// Tests what `metrics` plots beside the values, and what it says when there are too many.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";

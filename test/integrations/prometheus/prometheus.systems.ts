@@ -1,4 +1,4 @@
-// What the stand-in claims of Prometheus, on a real one: the same questions, over http in a private network.
+// Checks the fake Prometheus's behaviour against a real one, over plain HTTP in a private network.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// Debian's own Prometheus on the loopback, which watches itself; it ends with its test.
+// Starts Debian's Prometheus on loopback for one test. It scrapes itself.
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Pods' metrics on the loopback, as programs, the kubelet and kube-state-metrics write them; counters grow with each look at them.
+// Serves pod metrics on loopback as apps, the kubelet and kube-state-metrics do. Counters grow with each scrape.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 

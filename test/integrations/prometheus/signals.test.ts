@@ -1,4 +1,4 @@
-// What Prometheus tells a diagnosis: only what is clearly worse than usual now, since when, and from where on an alert fires.
+// Tests Prometheus signals for a diagnosis: only clear regressions, their start time, and alert thresholds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SignalPlace } from "../../../src/core/ports/signals.ts";

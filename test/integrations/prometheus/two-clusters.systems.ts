@@ -1,4 +1,4 @@
-// Debian's Prometheus and Alertmanager with the data of two clusters, told apart by a label.
+// Tests Debian's Prometheus and Alertmanager with data from two clusters, distinguished by a label.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { longPause } from "../../support/pause.ts";

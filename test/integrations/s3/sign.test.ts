@@ -1,4 +1,4 @@
-// The signature, held to the examples that Amazon publishes for it.
+// Tests S3 request signing against Amazon's published examples.
 // Source: docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// SCIM 2.0: the contract of access targets, and what is SCIM's own.
+// Runs the access target contract on SCIM 2.0, plus tests specific to SCIM.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

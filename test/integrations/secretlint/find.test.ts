@@ -1,4 +1,4 @@
-// Credentials are found by kind and line, and their values never leave the function.
+// Tests that credentials are reported by kind and line, never by value.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { findCredentials } from "../../../src/integrations/secretlint/find.ts";

@@ -1,4 +1,4 @@
-// Every answer reaches its asker once, or says what happened to it, whatever Slack does to the call that carries it.
+// Tests that each reply reaches the requester once, or its loss is explained, whatever happens to the Slack call.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { Fault } from "../../../demo/slack/faults.ts";

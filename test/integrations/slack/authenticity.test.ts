@@ -1,4 +1,4 @@
-// HTTP mode: forged, mutated, replayed, stale, future and repeated requests have no effect, or one.
+// Tests that forged, altered, replayed, stale, future or repeated HTTP requests have no effect, or only one.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { describe, it } from "node:test";

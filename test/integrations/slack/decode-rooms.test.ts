@@ -1,4 +1,4 @@
-// Which events count for an incident's timeline, and how a message becomes plain text.
+// Tests which Slack events enter an incident's timeline, and how a message becomes plain text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

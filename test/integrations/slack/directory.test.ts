@@ -1,4 +1,4 @@
-// Who may ask and vote, and where: every kind of account in every kind of channel, groups, the age of what is kept, and failing closed.
+// Tests who may request and vote in which channels, group lookup, cache age, and failing closed.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";

@@ -1,4 +1,4 @@
-// Which edits of a message are commands, and by what name each is known.
+// Tests which message edits count as commands, and the key that identifies each.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Who wrote a file is asked of Slack, and a file whose author stays unknown is not read.
+// Tests that a file's author is looked up in Slack, and that a file with an unknown author is not read.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Json } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// What has the shape of a secret leaves no message, wherever in the message it stands.
+// Tests that anything shaped like a secret is redacted from every part of an outgoing message.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { message } from "../../../src/core/messages/message.ts";

@@ -1,4 +1,4 @@
-// A list that is longer than a message: its first rows whole, how many more there are, and how to see them.
+// Tests a list too long for one message: whole first rows, the number omitted, and how to see the rest.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { code, type List, message, type Part, person, time } from "../../../src/core/messages/message.ts";

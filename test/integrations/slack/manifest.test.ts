@@ -1,4 +1,4 @@
-// The app's manifest says what the code uses: scopes, events, command, shortcuts; and Slack's schema takes it.
+// Tests that the Slack app manifest matches the code and is valid under Slack's schema.
 
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";

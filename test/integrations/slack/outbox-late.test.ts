@@ -1,4 +1,4 @@
-// What arrives late in Slack, or twice, or not at all: in the end one message stands there, and it says the newest.
+// Tests that late, duplicate or lost Slack deliveries still end in one message with the newest content.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { startLocalSlack } from "../../../demo/slack/start.ts";

@@ -1,4 +1,4 @@
-// The outbox on a local Slack: order, pace, living messages, lost replies, files, and what is given up and why.
+// Tests the outbox on a local Slack: order, rate limits, updated messages, lost replies, files and giving up.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";

@@ -1,4 +1,4 @@
-// Commands in our sentences stand as people can type them where they read.
+// Tests that commands in the bot's messages are written as people can type them where they read them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { code, message } from "../../../src/core/messages/message.ts";

@@ -1,4 +1,4 @@
-// The bot knows its own posts again after Slack has rewritten their emoji, and notices when their words change.
+// Tests that the bot recognizes its posts after Slack rewrites their emoji, and notices changed text.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { blocksWithShortcodes } from "../../../demo/slack/shortcodes.ts";

@@ -1,4 +1,4 @@
-// The thin path, in both modes: a command is answered, a button opens the vote, the vote is cast.
+// Tests the basic flow in Socket and HTTP mode: a command is answered, a button opens the form, a vote is cast.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { parseRequestId } from "../../../src/core/ids.ts";

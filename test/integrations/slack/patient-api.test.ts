@@ -1,4 +1,4 @@
-// Questions to Slack's directory wait at its pace, none longer than it is of use, and one that is asked alone for no burst.
+// Tests that directory lookups wait for Slack's rate limit up to a deadline, and that single ones precede a burst.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { WebAPIRateLimitedError } from "@slack/web-api";

@@ -1,4 +1,4 @@
-// Messages make way for whoever stands before a form, and for no longer than was said.
+// Tests that outgoing messages yield, for a bounded time, to a person who is waiting for a form.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makePeopleFirst } from "../../../src/integrations/slack/people-first.ts";

@@ -1,4 +1,4 @@
-// Rendering: limits, hostile text, invisible characters, and that what does not fit is said and kept whole.
+// Tests Slack rendering: limits, hostile text, invisible characters, and that overflow is noted and kept whole.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Commands, shortcuts and events in an incident's channel, from the local Slack to the surface and back.
+// Tests commands, shortcuts and events in an incident channel, from the local Slack to the surface and back.
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// What was seen is remembered by its key alone.
+// Tests that deduplication retains only the key of a delivery, not its payload.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";

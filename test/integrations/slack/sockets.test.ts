@@ -1,4 +1,4 @@
-// Two sockets in Socket Mode: Slack renews one after the other, and what is typed meanwhile is taken, all of it and once.
+// Tests that Socket Mode's two connections are renewed in turn, and no command is lost or duplicated meanwhile.
 
 import assert from "node:assert/strict";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";

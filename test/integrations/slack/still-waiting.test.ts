@@ -1,4 +1,4 @@
-// When the line about a slow source is said, by a clock that the test moves.
+// Tests when the notice about a slow source is sent, on a manual clock.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// Every surface on the local Slack: messages, threads, files, shortcuts, forms, App Home, changed posts, and faults.
+// Tests every Slack surface: messages, threads, files, shortcuts, forms, App Home, edited posts and faults.
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { message } from "../../../src/core/messages/message.ts";

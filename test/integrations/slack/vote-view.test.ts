@@ -1,4 +1,4 @@
-// An approval form that holds its diff: whole, within Slack's limits, and with the vote on its last page only.
+// Tests that an approval form shows its whole diff within Slack's limits, with the vote on the last page only.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { message } from "../../../src/core/messages/message.ts";

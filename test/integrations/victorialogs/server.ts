@@ -1,4 +1,4 @@
-// A real VictoriaLogs on the loopback, built from the pinned module, with the sample shop's last hour; it ends with its test.
+// Starts a real VictoriaLogs, built from the pinned module, on loopback with the sample shop's last hour of logs.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

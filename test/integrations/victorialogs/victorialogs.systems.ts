@@ -1,4 +1,4 @@
-// What the stand-in claims of VictoriaLogs, on a real one, built from the pinned module.
+// Checks the fake VictoriaLogs' behaviour against a real one built from the pinned module.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// What people do to manifests is named as what it is, with the line and what to do.
+// Tests that common manifest mistakes are reported with their cause, line and fix.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

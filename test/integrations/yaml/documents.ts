@@ -1,4 +1,4 @@
-// Made-up documents as people write them: every style of YAML, and words that readers take differently.
+// Generates YAML documents in every style, with scalars that parsers read differently.
 import fc from "fast-check";
 
 const words = [

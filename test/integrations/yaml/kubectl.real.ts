@@ -1,4 +1,4 @@
-// Made-up manifests are read as the real kubectl reads them, value for value; what is refused, kubectl refuses too, or we say why.
+// Tests that generated manifests parse as in the real kubectl, and that any extra refusal has a known reason.
 import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// Laws of reading manifests: what JSON says is what is read, and no text is a fault.
+// Property tests of manifest parsing: JSON is read as it is, and no text causes a fault.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// Manifests are read as kubectl reads them or refused, away from the main loop.
+// Tests that manifests are parsed off the main thread as kubectl parses them, or are refused.
 import assert from "node:assert/strict";
 import { after, describe, test } from "node:test";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// What is wrong with a manifest is told without the values of a Secret, whatever YAML takes them for.
+// Tests that manifest errors never quote a Secret's values, however YAML parses them.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// A real Zipkin on the loopback, its jar from Maven Central, with the sample shop's traces; it ends with its test.
+// Starts a real Zipkin from Maven Central on loopback for one test, with the sample shop's traces.
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

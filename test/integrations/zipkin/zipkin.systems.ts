@@ -1,4 +1,4 @@
-// What the stand-in claims of Zipkin, on a real one.
+// Checks the fake Zipkin's behaviour against a real one.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";

@@ -1,4 +1,4 @@
-// Each adapter with each of its sign-ins, opened on its stand-in. Every address is the stand-in's.
+// Opens each operator-kit adapter, with each of its authentication methods, against its fake platform.
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// What every adapter of the operator kit does, on good days and bad ones.
+// The contract tests of every operator-kit adapter, including failures.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { adapters } from "../../../src/operator-kit/adapters/index.ts";

@@ -1,4 +1,4 @@
-// What is each platform's own: what is sent, its states, and the limits of its idempotence.
+// Tests what is specific to each platform: its requests, its states and the limits of its idempotency.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { standingOf } from "../../../src/operator-kit/adapters/databricks/states.ts";

@@ -1,4 +1,4 @@
-// Every way to sign in to a platform, and the variables that it is read from.
+// Tests every way to authenticate to a platform, and the variables that configure it.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import {

@@ -1,4 +1,4 @@
-// The adapters' schemas, the manifests in their docs, and specs that must not be sent.
+// Tests the adapters' schemas, the manifests in their docs, and specs that must be refused.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

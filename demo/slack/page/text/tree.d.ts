@@ -1,4 +1,4 @@
-// The tree every text format is read into before anything is drawn.
+// The tree that every text format is parsed into before it is rendered.
 
 /** Blocks and inline pieces alike; every `href` has passed `safeHref`, every `text` is plain characters. */
 export type TextNode =

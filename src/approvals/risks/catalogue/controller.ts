@@ -1,4 +1,4 @@
-// How the catalogue writes down what the kinds of a controller mean.
+// Types for the risk catalogue, which says what each custom resource kind of a controller does.
 
 /** What a change of such an object does, beside what its pod specs say. */
 export type Effect =

@@ -1,4 +1,4 @@
-// Controllers that bring and run programs: delivery from elsewhere, workflows, functions, rollouts, scaling.
+// Risk catalogue entries for delivery controllers: GitOps, workflows, functions, rollouts and scaling.
 import type { Controller } from "./controller.ts";
 
 export const deliveryControllers: readonly Controller[] = [

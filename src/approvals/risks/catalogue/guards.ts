@@ -1,4 +1,4 @@
-// Controllers that guard: certificates, Secrets, admission and rights.
+// Risk catalogue entries for security controllers: certificates, Secrets, admission and permissions.
 import type { Controller } from "./controller.ts";
 
 export const guardControllers: readonly Controller[] = [

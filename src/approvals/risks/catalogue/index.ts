@@ -1,4 +1,4 @@
-// What the kinds of widely used controllers mean, looked up by group and kind.
+// Looks up what a custom resource of a widely used controller does, by API group and kind.
 import type { Kind } from "../../../core/kube/kube.ts";
 import type { Controller, Effect } from "./controller.ts";
 import { deliveryControllers } from "./delivery.ts";
@@ -19,7 +19,7 @@ for (const { groups, kinds } of controllers)
     for (const key of groups.flatMap((group) => names.split(" ").map((name) => keyOf(group, name))))
       effects.set(key, [...(effects.get(key) ?? []), effect]);
 
-/** null for a kind that nobody has looked up. */
+/** Returns null for a kind that is not in the catalogue. */
 export function effectsOf({ group, kind }: Pick<Kind, "group" | "kind">): readonly Effect[] | null {
   return effects.get(keyOf(group, kind)) ?? effects.get(keyOf(group, "*")) ?? null;
 }

@@ -1,4 +1,4 @@
-// Controllers that keep nodes, volumes, databases and measurements.
+// Risk catalogue entries for platform controllers: nodes, volumes, databases and monitoring.
 import type { Controller } from "./controller.ts";
 
 export const platformControllers: readonly Controller[] = [

@@ -1,4 +1,4 @@
-// Controllers that decide what is reachable: gateways, meshes, networks, addresses and names.
+// Risk catalogue entries for network controllers: gateways, meshes, network policies, addresses and DNS.
 import type { Controller } from "./controller.ts";
 
 export const trafficControllers: readonly Controller[] = [

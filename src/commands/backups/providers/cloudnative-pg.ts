@@ -1,4 +1,4 @@
-// CloudNativePG: the backups of each Cluster, and a further one.
+// Reads the backups of each CloudNativePG Cluster, and builds the content of a new Backup.
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, labelsOf } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -39,7 +39,7 @@ function failsToArchive({ object }: Live): boolean {
   return textAt(archiving, "status") === "False";
 }
 
-/** It gets the labels of its source, so that rules about them hold for it. */
+/** Builds a Backup. It gets the labels of its source, so that policy rules on those labels apply to it. */
 export function postgresBackup(source: Live): Content | Refusal {
   const { ref, object } = source;
   const spec = ref.kind.kind === "Cluster" ? specFromCluster(source) : specFromSchedule(source);

@@ -1,4 +1,4 @@
-// Backups by CronJobs and plain Jobs that have the label.
+// Reads the backups made by CronJobs and plain Jobs that carry the backup label.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -17,7 +17,7 @@ import {
 
 const labelSelector = `${backupLabel},${backupLabel}!=`;
 
-/** Each CronJob stands alone, so that one that works never hides one that fails. */
+/** Each CronJob is its own system, so that one that works never hides one that fails. */
 export async function jobSystems(list: Lister): Promise<Found> {
   const [crons, labelled] = await Promise.all([
     list("cronjobs.batch", { labelSelector }),

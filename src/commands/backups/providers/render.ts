@@ -1,4 +1,4 @@
-// The answer of `backups`: lines that a phone can wrap, the worst first.
+// Renders the answer of `backups`, worst system first, in lines that wrap on a phone.
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import {
   type Button,
@@ -16,7 +16,7 @@ import { annotationOf, defaultRpo, rpoAnnotation, type Standing, type State, sta
 import { type Attempt, backupLabel, type Found, type System } from "./system.ts";
 
 const verifyAnnotation = "countersign.dev/verify";
-/** Whoever may annotate must not put a flag, a parameter or a path into somebody else's command. */
+/** Somebody who may annotate must not be able to put a flag, parameter or path into another person's command. */
 const plainName = /^[a-z0-9][a-z0-9-]{0,62}$/;
 const mostGaps = 10;
 

@@ -1,4 +1,4 @@
-// How a system's backups stand against its RPO.
+// Judges a system's backups against its recovery point objective (RPO).
 import { at } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
@@ -6,7 +6,7 @@ import type { Attempt, System } from "./system.ts";
 
 export const rpoAnnotation = "countersign.dev/rpo";
 export const defaultRpo = "24h";
-/** So far a cluster's clock may be ahead of the bot's. */
+/** How far a cluster's clock may be ahead of the bot's. */
 const skewMs = 5 * 60_000;
 
 /** The worst first. */
@@ -17,12 +17,12 @@ export interface Standing {
   readonly system: System;
   readonly state: State;
   readonly good: Attempt | undefined;
-  /** These two only where no good one came after them. */
+  /** `failed` and `running` are set only if no good backup came after them. */
   readonly failed: Attempt | undefined;
   readonly running: Attempt | undefined;
   /** null: the annotation is unreadable. */
   readonly rpoMs: number | null;
-  /** The good one is dated in the future. */
+  /** The last good backup is dated in the future. */
   readonly isAhead: boolean;
 }
 

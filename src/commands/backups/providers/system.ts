@@ -1,4 +1,4 @@
-// A system that is backed up, whichever tool does it.
+// Types and helpers for a backed-up system, independent of the backup tool.
 import { type Json, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { completionOf } from "../../../kubernetes/completion.ts";
@@ -7,7 +7,7 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 
 export const backupLabel = "countersign.dev/backup";
 
-/** What a backup can be started from. */
+/** The kinds that a backup can be started from. */
 export const sourceKinds = [
   "cronjobs.batch",
   "schedules.velero.io",
@@ -18,22 +18,22 @@ export const sourceKinds = [
 export interface Attempt {
   readonly ref: ObjectRef;
   readonly outcome: JobStatus["kind"];
-  /** What its age counts from, in ms. */
+  /** The time from which its age counts, in ms. */
   readonly at: number;
   readonly expiresAt?: number;
 }
 
 export interface System {
   readonly name: string;
-  /** It is shown as the first; of each annotation the first that is there counts. */
+  /** The objects that define the system. The first is shown; each annotation comes from the first that has it. */
   readonly sources: readonly [Live, ...Live[]];
-  /** What `backup` takes; null where nothing can start one. */
+  /** The target to pass to `backup`; null if nothing can start a backup. */
   readonly start: ObjectRef | null;
   readonly attempts: readonly Attempt[];
-  /** All that is known about it could be read. */
+  /** Everything about the system could be read. */
   readonly isWhole: boolean;
   readonly isPaused: boolean;
-  /** Why it is failing, whatever its attempts say. */
+  /** Why the system is failing, regardless of its attempts. */
   readonly trouble?: string;
 }
 
@@ -59,10 +59,10 @@ export function attemptOf(live: Live, at: number | null): Attempt {
   return { ref: live.ref, outcome: completionOf(live.ref.kind, live.object).kind, at: at ?? createdAt(live) };
 }
 
-/** Of one or more. */
+/** Returns the newest object of a list that is not empty. */
 export const newestOf = (some: readonly Live[]): Live => some.reduce((a, b) => (createdAt(b) >= createdAt(a) ? b : a));
 
-/** What a CronJob or a database says of its own last good backup, whose object may be gone. */
+/** Returns the last good backup that a CronJob or database records in its status. The backup's object may be gone. */
 export function remembered({ ref, object }: Live, field: string): readonly Attempt[] {
   const at = timeAt(object, "status", field);
   return at === null ? [] : [{ ref, outcome: "succeeded", at }];

@@ -1,4 +1,4 @@
-// Velero: the backups of each Schedule, and a further one.
+// Reads the backups of each Velero Schedule, and builds the content of a new Backup.
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";

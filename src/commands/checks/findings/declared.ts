@@ -1,4 +1,4 @@
-// Finds the manifest that an object was made from: Helm's release, kubectl's annotation, or the bot's last `apply`.
+// Finds an object's source manifest in its Helm release, its kubectl annotation or the bot's last `apply`.
 
 import { isJsonObject, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { readJson } from "../../../core/json/read-json.ts";
@@ -21,16 +21,16 @@ export interface Declared {
   readonly isSecret?: true;
 }
 
-/** A text says why the manifest can't be read. Null: none is known. */
+/** A string says why the manifest can't be read. Null means that no manifest is known. */
 type Found = Declared | string | null;
 type Release = ReadonlyMap<string, JsonObject> | string;
 
-/** So far a cluster's clock may be ahead of the bot's. */
+/** How far a cluster's clock may be ahead of the bot's. */
 const skewMs = 60_000;
 
 const annotation = ({ object }: Live, name: string): string => textAt(object, "metadata", "annotations", name);
 
-/** Each release is read once, for the objects of these kinds. */
+/** Returns a function that finds an object's manifest. It reads each Helm release once, for the given kinds. */
 export function declarations(here: InCluster, kinds: readonly string[]): (live: Live) => Promise<Found> {
   const releases = new Map<string, Promise<Release>>();
   return async (live) => {
@@ -103,7 +103,7 @@ async function readRelease(
   const text = await cluster.helmManifestIn(secret, kinds);
   if (isRefusal(text)) return text.message;
   const documents = text === null ? null : await ports.manifests.read(text);
-  // The parser's own words may quote the manifest.
+  // The parser's error message may quote the manifest.
   if (documents === null || isRefusal(documents)) return "Its manifest can't be read.";
   const keyOf = (one: JsonObject): string =>
     `${textAt(one, "kind")} ${textAt(one, "metadata", "namespace") || namespace}/${textAt(one, "metadata", "name")}`;

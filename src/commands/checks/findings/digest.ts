@@ -1,4 +1,4 @@
-// Sorts what the checks report into new, known, fine and not checked, and says what to remember. Pure.
+// Sorts the results of routine checks into new, known, fine and unchecked, and picks what to remember. Pure.
 import { hash } from "node:crypto";
 import { type CheckMemory, type Remembered, rememberedForMs } from "../../../core/records/check-memory.ts";
 import type { Problem, Verdict } from "../../../core/verbs/check.ts";
@@ -20,7 +20,7 @@ export interface Digest {
   readonly fine: number;
   readonly unchecked: readonly { readonly name: string; readonly reasons: readonly string[] }[];
   readonly remembered: CheckMemory["findings"];
-  /** How many findings found no room in the memory. */
+  /** How many findings exceeded the limit and are not remembered. */
   readonly forgotten: number;
 }
 

@@ -1,4 +1,4 @@
-// How findings name objects, in sentences and in the commands of their buttons.
+// Formats object names, button commands and manual fixes for the findings of routine checks.
 
 import type { Json } from "../../../core/json/json.ts";
 import { type Locator, typedName } from "../../../core/kube/kube.ts";
@@ -15,7 +15,7 @@ export const shortName = ({ namespace, name }: Pick<Locator, "namespace" | "name
 
 export const titleOf = (ref: Locator): string => `${ref.kind.kind} ${shortName(ref)}`;
 
-/** Names of roles and bindings may hold anything, and must not put words into somebody else's command. */
+/** Names of roles and bindings may hold any text, which must not add arguments to another person's command. */
 export const isPlain = (name: string): boolean => /^[a-z0-9]([a-z0-9.:-]{0,251}[a-z0-9])?$/.test(name);
 
 export function describeMend(ref: Locator): Mend {
@@ -24,10 +24,10 @@ export function describeMend(ref: Locator): Mend {
   return { label: "List them", command: `get ${ref.kind.resource}.${ref.kind.group}${where} --cluster ${ref.cluster}` };
 }
 
-/** Longer commands nobody reads before pasting them. */
+/** Nobody reads a longer command before pasting it. */
 const mostLetters = 700;
 
-/** `says` has no full stop. Without a command that is safe to paste, the sentence stands alone. */
+/** Builds a manual fix. `says` has no full stop. The command is left out unless it is safe to paste. */
 export function byHand(says: string, paste: string | null): ByHand {
   const isSafe =
     paste !== null && paste.length <= mostLetters && !paste.includes("`") && isPastable({ kind: "edit", says, paste });

@@ -1,4 +1,4 @@
-// The digest of checks: the counts, the new findings with their buttons, and what was not checked.
+// Renders the digest of routine checks: the counts, the findings with their buttons, and what was not checked.
 
 import { type Button, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import type { Mend } from "../../../core/verbs/check.ts";
@@ -8,7 +8,7 @@ export type Shown = "new" | "known";
 
 interface View {
   readonly set: string;
-  /** As it is typed; empty for all clusters. */
+  /** The scope as it is typed; empty for all clusters. */
   readonly place: string;
   readonly id: string;
   readonly show: Shown;

@@ -1,4 +1,4 @@
-// How to mend a node that is full, and a workload whose requests or limits are missing or too low.
+// Suggests fixes for a full node, and for a workload whose requests or limits are missing or too low.
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
@@ -20,7 +20,7 @@ export interface Used {
 
 type Mending = Pick<Problem, "mend" | "byHand">;
 
-/** null for a pod that stands alone. */
+/** Returns the workload that controls a pod, or null for a standalone pod. */
 export function ownerOf({ object }: Live): Owner | null {
   const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
   const [kind, name] = [textAt(owner, "kind"), textAt(owner, "name")];
@@ -29,7 +29,7 @@ export function ownerOf({ object }: Live): Owner | null {
   return name.endsWith(hash) ? { kind: "Deployment", name: name.slice(0, -hash.length) } : { kind, name };
 }
 
-/** The scheduler stops at full requests by itself, but it does not count limits: only then does a cordon help. */
+/** The scheduler respects requests but ignores limits, so a cordon helps only if limits are overcommitted. */
 export function mendOfNode({ ref, object }: Live, isOvercommitted: boolean): Mending {
   if (isOvercommitted && at(object, "spec", "unschedulable") !== true)
     return { mend: { label: "Cordon", command: `cordon ${typedName(ref)}` } };
@@ -44,7 +44,7 @@ const milli = (millicores: number): string => `${Math.max(10, Math.round(millico
 const amount = (container: Json | undefined, ...path: string[]): number | null =>
   quantity(textAt(container, "resources", ...path));
 
-/** A ReplicaSet that is left has another controller, which would put its template back. */
+/** A remaining ReplicaSet owner has another controller, which would restore its template. */
 function setResources(pod: Live, container: string, flags: string): string | null {
   const owner = ownerOf(pod);
   if (owner === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(owner.kind)) return null;
@@ -52,7 +52,10 @@ function setResources(pod: Live, container: string, flags: string): string | nul
   return `kubectl set resources ${what} -c ${container} ${flags}`;
 }
 
-/** Values come from what it uses now. A guessed memory limit could end it, so without metrics the person fills them in. */
+/**
+ * Suggests values from current usage. A guessed memory limit could kill the container, so without metrics the person
+ * fills them in.
+ */
 export function missingSettings(pod: Live, used: readonly Used[]): ByHand {
   const commands = listAt(pod.object, "spec", "containers").flatMap((container) => {
     const name = textAt(container, "name");

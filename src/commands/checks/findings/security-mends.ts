@@ -1,4 +1,5 @@
-// How to take a weakness out of a binding, a role or a pod template. The risk facts say which part is weak.
+// Suggests fixes for a security weakness in a binding, a role or a pod template.
+// The risk facts say which part is weak.
 
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
@@ -6,7 +7,7 @@ import type { ByHand, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { byHand, describeMend, isPlain, patchCommand } from "./mends.ts";
 
-/** The kinds of weakness that this object would have. */
+/** Returns the kinds of weakness that an object would have. */
 export type Weaknesses = (object: JsonObject) => readonly string[];
 
 export function securityMend(live: Live, weaknesses: Weaknesses): Pick<Problem, "mend" | "byHand"> {
@@ -69,7 +70,7 @@ function containerPatch(container: JsonObject, alone: (container: Json) => reado
   const name = textAt(container, "name");
   const weak = Object.entries(mapAt(container, "securityContext"))
     .filter(([key, value]) => alone({ name, securityContext: { [key]: value } }).includes("pod-privileged"))
-    // What it drops must stay dropped.
+    // Remove only added capabilities: dropped ones must stay dropped.
     .map(([key]) => [key, key === "capabilities" ? { add: null } : null]);
   return weak.length === 0 ? [] : [{ name, securityContext: Object.fromEntries(weak) }];
 }

@@ -1,4 +1,4 @@
-// Backups against their RPO, as `backups` judges them.
+// Routine check that finds backups that miss their RPO, by the same rules as `backups`.
 
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";

@@ -1,4 +1,4 @@
-// Nodes against what their pods request and may use, and workloads against their own requests and limits.
+// Routine check that finds full nodes, and workloads that lack requests or limits or are near a limit.
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -84,7 +84,7 @@ function ofSettings(pod: Live, used: readonly Used[]): Verdict {
   return { key, problem: { says, how, mend: describeMend(pod.ref), byHand: missingSettings(pod, used) } };
 }
 
-/** By pod, or why it is not known. */
+/** Returns the usage by pod, or the reason why it is unknown. */
 async function usageOf(here: InCluster): Promise<ReadonlyMap<string, readonly Used[]> | string> {
   const denied = here.ports.checks.denies("top", [here.scope], { ...flagsOf(here), what: "pods" });
   if (denied !== null) return denied;

@@ -1,4 +1,5 @@
-// Certificates that clients refuse or soon will. Those of ingresses are judged as `diagnose` judges them.
+// Routine check that finds certificates that clients reject or soon will.
+// Certificates of ingresses are judged by the same rules as `diagnose`.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";

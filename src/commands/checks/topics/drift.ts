@@ -1,4 +1,4 @@
-// Objects that differ from the manifest they were made from.
+// Routine check that finds objects that differ from their source manifest.
 
 import { listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
@@ -44,7 +44,7 @@ export const drift: Check = {
   }),
 };
 
-/** Controllers make the others. */
+/** Excludes objects that controllers create. */
 const isDeclarable = ({ ref, object }: Live): boolean =>
   listAt(object, "metadata", "ownerReferences").length === 0 &&
   ref.name !== "kube-root-ca.crt" &&
@@ -61,7 +61,7 @@ function mendOf({ ref }: Live, { manifest, isSecret }: Declared, fields: readonl
   const image = listAt(manifest, "spec", "template", "spec", "containers")
     .filter((one) => fields.includes(`spec.template.spec.containers[${textAt(one, "name")}].image`))
     .map((one) => `${textAt(one, "name")}=${textAt(one, "image")}`)
-    // An annotation must not put further words into somebody else's command.
+    // An annotation must not add arguments to another person's command.
     .find((one) => /^[a-z0-9-]+=\w[\w./:@-]{0,300}$/.test(one));
   if (image !== undefined) return { label: "Restore the image", command: `set image ${typedName(ref)} ${image}` };
   const count = String(numberAt(manifest, -1, "spec", "replicas"));

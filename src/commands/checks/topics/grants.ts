@@ -1,4 +1,4 @@
-// Temporary access that does not end, lasts long, or piles up with one person.
+// Routine check that finds grants that fail to end, last too long, or pile up with one person.
 import type { Grant } from "../../../core/records/access.ts";
 import type { Check, Checking, Problem } from "../../../core/verbs/check.ts";
 

@@ -1,4 +1,4 @@
-// Workloads, pods and nodes that fail, with the cause that `diagnose` finds.
+// Routine check that finds failing workloads, pods and nodes, with the cause that `diagnose` finds.
 
 import type { Overview } from "../../../core/ports/clusters.ts";
 import { noSystems } from "../../../core/ports/systems.ts";

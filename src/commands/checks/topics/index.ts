@@ -1,4 +1,4 @@
-// The list of routine checks, in the order in which a digest shows their findings.
+// Lists the routine checks, in the order in which a digest shows their findings.
 
 import type { Check } from "../../../core/verbs/check.ts";
 import { systems } from "../../../integrations/index.ts";

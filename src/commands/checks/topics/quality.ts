@@ -1,4 +1,4 @@
-// The gates of datasets, as `quality` judges them.
+// Routine check that finds datasets whose quality gate is closed, by the same rules as `quality`.
 
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// ResourceQuotas that are nearly used up.
+// Routine check that finds ResourceQuotas that are nearly used up.
 
 import { textAt } from "../../../core/json/json.ts";
 import type { Check, Problem } from "../../../core/verbs/check.ts";

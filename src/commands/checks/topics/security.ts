@@ -1,4 +1,5 @@
-// Security posture: workloads, roles and bindings with the risk facts that would warn the approvers of a plan.
+// Routine check that finds security weaknesses in workloads, roles and bindings.
+// It uses the same risk facts that warn the approvers of a plan.
 
 import { labelsOf } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -25,7 +26,7 @@ export const security: Check = {
       if (first === undefined) return { key, problem: null };
       const name = `${ref.kind.kind} ${ref.name}`;
       const says = first.says.includes(name) ? first.says.replace(name, () => key) : `${key}: ${first.says}`;
-      // A further subject of a strong binding is news. Another tag of an image is not.
+      // A new subject in a powerful binding makes a new finding. A different image tag does not.
       const how = JSON.stringify([
         facts.map((one) => (one.kind === "mutable-tag" ? one.kind : one.says)),
         object.subjects,

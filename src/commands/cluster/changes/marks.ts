@@ -1,4 +1,4 @@
-// Lines in the plots of a verb's answer for what changed its target: releases, and requests that were carried out.
+// Adds markers for releases and executed requests to the plots in a verb's answer.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Attachment, Message } from "../../../core/messages/message.ts";
@@ -19,7 +19,7 @@ type Moments = Picture["moments"];
 
 export type Marks = (ports: Needed, object: ObjectRef, person: Person) => Promise<Moments>;
 
-/** The answer's text waits for them. */
+/** How long the answer waits for the markers. */
 const mostMs = 500;
 
 export const releases: Marks = async ({ clusters }, object) => {
@@ -42,7 +42,7 @@ export const carriedOut: Marks = async ({ clusters, requests }, object, person) 
   return own.requests.map(({ at, request }) => ({ atMs: at, says: `${request.plan.verb} ${request.id}` }));
 };
 
-/** The same read, which has a parameter `target`. Nothing more is asked where its answer has no plot. */
+/** Wraps a read verb that has a `target` parameter. Markers are fetched only if its answer has a plot. */
 export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
   return {
     ...verb,
@@ -59,7 +59,10 @@ export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
   };
 }
 
-/** For who may ask for `changes` there. A plot stands without them, also when the cluster or the store is unreachable. */
+/**
+ * Returns markers only if the person may run `changes` there. The plot is shown without them if the cluster or the
+ * store is unreachable.
+ */
 async function momentsOf(
   ports: Needed,
   marks: readonly Marks[],

@@ -1,4 +1,4 @@
-// What was carried out in a cluster through the bot: requests that wrote something, and that the person may know of.
+// Lists the bot's requests that wrote to a cluster, as far as the person may see them.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
@@ -8,12 +8,12 @@ import { changedObjects } from "../../../core/records/plan.ts";
 import type { Request, RequestState, StepRecord } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 
-/** Of all requests, so many of the newest are looked at. */
+/** Only this many of the newest requests are searched. */
 const most = 200;
 
 export interface Own {
   readonly requests: readonly OwnChange[];
-  /** Requests from before then were not looked at, in ms; null when all were. */
+  /** Requests before this time (ms) were not searched; null if all were. */
   readonly lookedBackTo: number | null;
 }
 
@@ -21,7 +21,7 @@ export interface OwnChange {
   readonly request: Request;
   /** When it began to write, in ms. */
   readonly at: number;
-  /** What it changes in this place. */
+  /** The objects that it changes in the queried scope. */
   readonly objects: readonly ObjectRef[];
 }
 
@@ -70,11 +70,14 @@ const isMeant = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery): boo
 interface Seeing {
   readonly request: Request;
   readonly object: ObjectRef;
-  /** Asked once for each kind and namespace. */
+  /** Caches the answer for each kind and namespace. */
   readonly known: Map<string, Promise<boolean>>;
 }
 
-/** Who may list its kind there. Who has access is everybody's business who sees the pods there, as in `grants`. */
+/**
+ * A person sees a change if they may list its kind there. A grant is visible to all who may list pods there, as in
+ * `grants`.
+ */
 function maySee(cluster: Cluster, caller: Caller, { request, object, known }: Seeing): Promise<boolean> {
   const { namespace, kind } = object;
   const { group, resource } = request.plan.access === undefined ? kind : { group: "", resource: "pods" };

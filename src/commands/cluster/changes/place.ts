@@ -1,4 +1,5 @@
-// Where `changes` looks: of a workload at itself and at the ConfigMaps, Secrets and Helm release that it names.
+// Resolves the target of `changes` to the cluster, namespace and objects to search.
+// A workload includes the ConfigMaps, Secrets and Helm release that it names.
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
@@ -12,7 +13,7 @@ import { settingsUsedBy } from "../workloads/settings-used.ts";
 export interface Place {
   readonly cluster: Cluster;
   readonly namespace: string | null;
-  /** null: all that is there. */
+  /** null means every object in the scope. */
   readonly about: readonly ChangedObject[] | null;
   readonly where: string;
 }

@@ -1,4 +1,4 @@
-// Recent changes for people: a line each, what the bot did once, and what can't be known.
+// Renders the answer of `changes`: one line per change or bot request, and notes on what may be missing.
 
 import { askerText, stateOf } from "../../../changes/render/request.ts";
 import { fieldManager } from "../../../core/kube/kube.ts";
@@ -51,7 +51,10 @@ export function render(facts: Facts): Message | Refusal {
 /** A write begins a moment after its request does, and clocks differ. */
 const aroundMs = 5_000;
 
-/** By the request that the object names; for what names nobody else, such as a scaling or a deletion, by object and time. */
+/**
+ * Finds the request behind a change: the one that the object names, or else by object and time if no other author is
+ * named, as with a scaling or a deletion.
+ */
 function requestOf(change: RecentChange, own: readonly OwnChange[]): string | null {
   if (change.request !== null) return change.request;
   const isNobodys = change.by === null && (change.what === "deleted" || change.what === "changed");
@@ -94,7 +97,7 @@ function requestText({ request }: OwnChange, changes: readonly RecentChange[]): 
   ];
 }
 
-/** A watch that is opened anew brings what was missed. */
+/** A reopened watch delivers what was missed. */
 const lateMs = 60_000;
 
 function notesOf({ since, until, seen, own }: Facts): readonly Text[] {
@@ -128,6 +131,6 @@ export interface Facts {
   readonly until: number;
   readonly seen: SeenChanges;
   readonly own: Own;
-  /** Names need their namespace. */
+  /** The answer spans namespaces, so names are shown with theirs. */
   readonly isWide: boolean;
 }

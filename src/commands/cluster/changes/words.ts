@@ -1,4 +1,4 @@
-// What happened to an object, in a few words after its name.
+// Formats a recent change as a short phrase that follows the object's name.
 import type { RecentChange } from "../../../core/ports/recent-changes.ts";
 import { visible } from "../../../core/text/visible.ts";
 

@@ -4,10 +4,10 @@ import type { LogLine, LogPattern, Sought } from "../../../core/ports/log-search
 export interface FoundLogs {
   /** The newest first. */
   readonly lines: readonly LogLine[];
-  /** One count for each minute; null: it did not count them. */
+  /** One count for each minute; null if the server did not count. */
   readonly perMinute: readonly number[] | null;
   readonly patterns: readonly LogPattern[];
-  /** Of how many lines the patterns are, where not of all. */
+  /** The number of lines that the patterns come from; null if they come from all. */
   readonly patternsOf: number | null;
   readonly warnings: readonly string[];
   readonly sought: Sought;

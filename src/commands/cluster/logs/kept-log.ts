@@ -1,4 +1,4 @@
-// What a log system has kept of pods whose log the cluster no longer has.
+// Reads a pod's log from an external log system when the cluster does not have it.
 
 import { waitingFor } from "../../../core/async/waiting.ts";
 import { viewOf } from "../../../core/config/cluster-scope.ts";
@@ -12,14 +12,14 @@ import { clustersOf, logServerFor, whyNoLogs } from "./log-server.ts";
 import { lastly } from "./search-logs.ts";
 
 export interface KeptLog {
-  /** The one that wrote last. */
+  /** The pod that wrote last. */
   readonly pod: string;
-  /** How many more have lines there. */
+  /** How many other pods have lines there. */
   readonly others: number;
   /** As its container wrote it, the newest line last. */
   readonly text: string;
   readonly more: boolean;
-  /** For people. */
+  /** The display name of the log system. */
   readonly server: string;
   readonly warnings: readonly string[];
 }
@@ -34,7 +34,7 @@ export interface Wanted {
 
 const usualMs = 86_400_000;
 
-/** null where none is configured for this cluster alone, the person may not read it, or it has nothing. */
+/** Returns null if no log system serves this cluster alone, the person may not read it, or it has no lines. */
 export async function keptLog(
   { clusters, systems, policy }: Pick<Ports, "clusters" | "systems" | "policy">,
   { object, since = usualMs, most, person, requestedAt }: Wanted,
@@ -74,7 +74,7 @@ export async function keptLog(
   };
 }
 
-/** The policy let `logs` read the cluster: it was not asked about the log system, which a rule may deny by name. */
+/** The policy allowed `logs` for the cluster only. A rule may still deny the log system by name. */
 async function isClosed(
   policy: Ports["policy"],
   keptIn: string,

@@ -1,4 +1,4 @@
-// The log that the cluster has of a container: of a pod, or of a workload's pod that has most trouble.
+// Reads a container's log from the cluster, for a pod or for the least healthy pod of a workload.
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
@@ -6,9 +6,9 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
-/** How many lines are read where nobody says. */
+/** The number of lines read by default. */
 export const usualTail = 200;
-/** What one answer reads at most; the rest is named, never cut in silence. */
+/** The most bytes that one answer reads. The answer says when there is more. */
 const limitBytes = 1_000_000;
 
 export interface LiveLog {

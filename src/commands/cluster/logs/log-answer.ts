@@ -1,4 +1,4 @@
-// What a search in logs found: how many and since when, what most lines say, and the newest ones.
+// Renders the result of a log search: the count, the trend, the most frequent patterns and the newest lines.
 import { course } from "../../../core/messages/course.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
 import { logLevels, type Sought } from "../../../core/ports/log-search.ts";
@@ -36,7 +36,7 @@ export function logMessage(found: FoundLogs): Message {
   return message(`${counted} found in ${where}`, parts, burstIn(found));
 }
 
-/** Who types “error” means the level more often than the word. */
+/** A person who types “error” usually means the level, not the word. */
 function otherWords({ text, level }: Sought): string {
   const meant = level === null ? logLevels.find((one) => one === text.toLowerCase().replace(/s$/, "")) : undefined;
   if (meant !== undefined) return `search by level with --level ${meant}`;

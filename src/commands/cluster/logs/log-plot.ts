@@ -1,11 +1,11 @@
-// A burst of lines, as a plot beside the answer.
+// Plots log lines per minute when a search finds a burst.
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { riseIn } from "./log-rise.ts";
 
 const minuteMs = 60_000;
 
-/** Nothing where the lines came as they always do: a straight line says no more than its number. */
+/** Returns no plot if the rate was steady, because a flat line adds nothing to the count. */
 export function burstIn({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {
   const rise = perMinute === null ? null : riseIn(perMinute);
   if (perMinute === null || rise === null) return [];

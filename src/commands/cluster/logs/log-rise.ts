@@ -1,18 +1,18 @@
-// When lines began to come more often than before.
+// Finds the minute in which the rate of log lines began to rise.
 
 export interface Rise {
-  /** Which of the minutes it began in. */
+  /** The index of the minute in which the rise began. */
   readonly minute: number;
-  /** Lines in most minutes before it. */
+  /** The median lines per minute before the rise. */
   readonly before: number;
-  /** The most in a minute since. */
+  /** The highest lines per minute since the rise. */
   readonly most: number;
 }
 
-/** So many quiet minutes end a rise. */
+/** A rise ends after more than this many quiet minutes. */
 const quietMost = 2;
 
-/** The last rise to three times what is usual, or null: what was high from the start began at a time that is not known. */
+/** Finds the last rise to three times the usual rate. Null if there is none, or if the rate was high from the start. */
 export function riseIn(minutes: readonly number[]): Rise | null {
   const usual = rankedAt(minutes, 1 / 5);
   const high = Math.max(usual * 3, usual + 3);
@@ -28,7 +28,7 @@ export function riseIn(minutes: readonly number[]): Rise | null {
   return { minute: began, before: rankedAt(minutes.slice(0, began), 1 / 2), most: Math.max(...minutes.slice(began)) };
 }
 
-/** So large a part of them is at most this. */
+/** Returns the quantile `part` of the counts. */
 function rankedAt(counts: readonly number[], part: number): number {
   return counts.toSorted((a, b) => a - b)[Math.floor(counts.length * part)] ?? 0;
 }

@@ -1,4 +1,5 @@
-// Which server is asked for logs, and whether this person may read them: the cluster decides, as for `kubectl logs`.
+// Chooses the log server for a command, and checks that the person may read the logs.
+// The cluster's RBAC decides, as for `kubectl logs`.
 import type { Person } from "../../../core/person.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { LogServer, SystemInstance, Systems } from "../../../core/ports/systems.ts";
@@ -6,17 +7,20 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 import { type AskedServer, serverFor } from "./server-for.ts";
 
-/** The named one, else the one of the cluster, else the only one. */
+/** Returns the named server, else the cluster's, else the only one. */
 export function logServerFor(systems: Pick<Systems, "logs">, asked: AskedServer): LogServer | Refusal {
   return serverFor(systems.logs(), asked, { title: "log system", known: "victorialogs, loki or elasticsearch" });
 }
 
-/** The clusters of which it may have something. */
+/** Returns the clusters whose data the server may hold. */
 export function clustersOf({ clusters }: Pick<SystemInstance, "clusters">, known: Clusters): readonly string[] {
   return clusters.length > 0 ? clusters : known.all().map(({ name }) => name);
 }
 
-/** null when every cluster whose lines it may have lets the person read the logs there; without a namespace, all logs. */
+/**
+ * Refuses unless the person may read the logs in every cluster that the server may cover. Without a namespace, that
+ * means all logs.
+ */
 export async function whyNoLogs(
   clusters: Clusters,
   server: Pick<SystemInstance, "clusters">,

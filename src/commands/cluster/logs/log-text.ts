@@ -1,4 +1,4 @@
-// Lines of logs as people read them in a chat: on one line, without colours, and cut where they are very long.
+// Cleans, redacts and shortens log lines for chat, and groups them into patterns.
 
 import { mapInSlices } from "../../../core/async/turns.ts";
 import type { LogPattern } from "../../../core/ports/log-search.ts";
@@ -19,7 +19,7 @@ function clean(text: string): string {
   return redact(line.trim());
 }
 
-/** What differs between lines that say the same: the first that fits is taken. */
+/** The parts that vary between lines of the same pattern. The first match wins. */
 const varying: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "<UUID>"],
   [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?/g, "<TIME>"],
@@ -28,7 +28,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
   [/\d+(?:\.\d+)?/g, "<N>"],
 ];
 
-/** For servers that find no patterns by themselves. */
+/** Finds the most frequent patterns, for servers that can't do so themselves. */
 export async function patternsIn(texts: readonly string[], most: number): Promise<readonly LogPattern[]> {
   const counts = new Map<string, number>();
   for (const text of await mapInSlices(texts, plainLine)) {

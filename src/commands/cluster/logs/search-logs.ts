@@ -1,18 +1,18 @@
-// What is asked of a log system for one answer: lines, counts and patterns at once.
+// Queries a log system for lines, counts and patterns in parallel.
 import type { LogSearch, Sought } from "../../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { patternsIn } from "./log-text.ts";
 
-/** What a phone shows without much scrolling. */
+/** About as many lines as a phone shows without much scrolling. */
 const linesMost = 10;
 const patternsMost = 5;
-/** Where the server finds no patterns, these are looked at. */
+/** How many lines are sampled for patterns if the server finds none itself. */
 const looked = 1_000;
 
 const minuteMs = 60_000;
 
-/** From a whole minute on, as servers count by those. */
+/** Returns the time range of the last `ms`, starting on a whole minute because servers count by minutes. */
 export function lastly(ms: number, untilMs: number): Pick<Sought, "fromMs" | "untilMs"> {
   return { fromMs: Math.floor((untilMs - ms) / minuteMs) * minuteMs, untilMs };
 }

@@ -1,4 +1,4 @@
-// Which of several servers a command means, where it asks whatever system the company has.
+// Chooses which configured server, such as a log or trace system, a command should ask.
 import type { SystemInstance } from "../../../core/ports/systems.ts";
 import { mendedBy, type Refusal, refuse } from "../../../core/refusal.ts";
 
@@ -7,14 +7,14 @@ export interface AskedServer {
   readonly named?: string | undefined;
 }
 
-/** For people. */
+/** Describes the type of system in refusals. */
 interface Sort {
   readonly title: string;
-  /** Sections of the configuration. */
+  /** The configuration sections that define such a system. */
   readonly known: string;
 }
 
-/** The named one, else the one of the cluster, else the only one. */
+/** Returns the named server, else the cluster's, else the only one. */
 export function serverFor<Server extends SystemInstance & { readonly system: string }>(
   all: readonly Server[],
   { cluster, named }: AskedServer,

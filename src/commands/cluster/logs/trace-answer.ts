@@ -1,4 +1,4 @@
-// Traces as a short list: what failed stands first, then what took longest.
+// Renders the answer of `traces`: failed traces first, then the slowest.
 import {
   bold,
   code,
@@ -15,7 +15,7 @@ import { durationText } from "../../../core/verbs/params.ts";
 
 interface Shown extends FoundTraces {
   readonly sought: SoughtTraces;
-  /** For people. */
+  /** The display name of the trace system. */
   readonly server: string;
 }
 

@@ -1,13 +1,13 @@
-// Which server is asked for traces.
+// Chooses which configured trace server a command should ask.
 import type { Systems, TraceServer } from "../../../core/ports/systems.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { serverFor } from "./server-for.ts";
 
 interface Asked {
   readonly cluster?: string | null | undefined;
-  /** By its name alone. */
+  /** Selects a server by its name alone. */
   readonly instance?: string | undefined;
-  /** Of which sort, or a server by its name. */
+  /** Selects a type of system, or a server by its name. */
   readonly system?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-// One manifest document against the live object: what would be sent, who owns the fields, whether anything changes.
+// Dry-runs one manifest document against the live object, to find the call, field conflicts and any change.
 
 import { applyPatch } from "../../../changes/drafts/change.ts";
 import { canonicalJson } from "../../../core/json/digest.ts";
@@ -27,18 +27,18 @@ export interface Prepared {
   readonly ref: ObjectRef;
   readonly body: JsonObject;
   readonly live: KubeObject | null;
-  /** As the dry run says that it would be stored. */
+  /** The object as the dry run says it would be stored. */
   readonly after: KubeObject | null;
   /** Send with force: the conflicts are all with earlier applies of this bot, or the person asked for it. */
   readonly force: boolean;
   /** Fields taken over from others because the person asked for it. */
   readonly takes: readonly FieldConflict[];
   readonly unchanged: boolean;
-  /** Of a workload whose replicas change: who else sets them. */
+  /** The autoscalers and disruption budgets of a workload whose replicas change. */
   readonly neighbours: Neighbours;
 }
 
-/** What happens to fields that others changed: they are asked about, taken over, or left as they are. */
+/** How to handle fields that others changed: ask the person, take them over, or leave them as they are. */
 export const conflictWays = ["ask", "take", "leave"] as const;
 export type ConflictWay = (typeof conflictWays)[number];
 
@@ -67,7 +67,10 @@ function namespaceOf(kind: Kind, content: JsonObject, fallback: string | null): 
   return own === "" ? (fallback ?? "default") : own;
 }
 
-/** Others changed fields that it sets. What they hold is told once all documents are known, and with them all that is secret. */
+/**
+ * A document that sets fields that others changed. Their values are shown only after all documents, and so all secret
+ * values, are known.
+ */
 export interface Conflicting {
   readonly kind: "conflicting";
   readonly ref: ObjectRef;
@@ -109,10 +112,10 @@ async function preview(cluster: Cluster, sent: Sent, way: ConflictWay): Promise<
   const { conflicts = [] } = after;
   // A conflict that names no owner may be with anybody: nothing is forced then.
   if (after.code !== "field-conflict" || conflicts.length === 0 || sent.force) return after;
-  // An apply of this bot from when it had another name is followed by this one.
+  // This apply replaces one that the bot made under its other field manager name.
   const others = conflicts.filter(({ owner }) => owner !== `"${fieldManager}"`);
   if (way === "ask") {
-    // Nobody is asked to choose about what the cluster refuses either way.
+    // Do not ask the person to choose if the cluster would refuse either way.
     const taken = await preview(cluster, sent, "take");
     const { ref, live, body } = sent;
     return isRefusal(taken) ? taken : { kind: "conflicting", ref, live: live ?? {}, body, conflicts: others };

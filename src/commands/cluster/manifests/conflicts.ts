@@ -1,4 +1,4 @@
-// Fields that others changed since: who set what, and what the manifest has instead.
+// Builds the refusal for server-side apply conflicts: who set each field, and what the manifest has instead.
 import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -11,7 +11,7 @@ import type { Conflicting } from "./apply-object.ts";
 
 const valueShown = 100;
 
-/** Of all documents at once: by now everything is known that must not be shown. */
+/** Takes all documents at once, so that every value that must be hidden is known. */
 export function conflictRefusal(cluster: Cluster, all: readonly Conflicting[]): Refusal {
   const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
   const told = all.map((one, index) =>
@@ -37,7 +37,7 @@ function withValues({ ref, conflicts }: Conflicting, [live, body]: readonly unkn
   });
 }
 
-/** `.spec.replicas belongs to kubectl-edit, which set 9; the manifest has 3`. */
+/** Example: `.spec.replicas is managed by kubectl-edit, which set 9; the manifest has 3`. */
 function conflictWords({ field, owner, values }: FieldConflict): string {
   const whose = `${field} is managed by ${managerWords(owner)}`;
   return values === undefined ? whose : `${whose}, which set ${values.there}; the manifest has ${values.wanted}`;

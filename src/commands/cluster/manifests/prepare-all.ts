@@ -1,4 +1,4 @@
-// All documents of a manifest against the cluster, several at a time; everything that is wrong is told at once, with its lines.
+// Dry-runs all documents of a manifest, several at a time, and reports all errors together with their lines.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -9,7 +9,7 @@ import { conflictRefusal } from "./conflicts.ts";
 
 /** Each takes a few calls; more at once would only wait in the API server's own queue. */
 const atOnce = 8;
-/** More than these nobody mends at once. */
+/** Nobody fixes more errors than this at once. */
 const mostTold = 10;
 
 export interface Written {
@@ -35,7 +35,7 @@ export async function prepareAll(
   const wrong = tried.flatMap(({ document, prepared }) =>
     isRefusal(prepared) ? [{ document, refusal: prepared }] : [],
   );
-  // What is wrong comes first: what others own is asked about once the rest is right.
+  // Report errors first. Ask about field conflicts only when the rest is valid.
   if (wrong.length > 0) return together(cluster, wrong, written);
   const all = tried.map(({ prepared }) => prepared);
   const conflicting = all.filter((one): one is Conflicting => "conflicts" in one);
@@ -43,7 +43,7 @@ export async function prepareAll(
   return all.filter((one): one is Prepared => "after" in one);
 }
 
-/** With all that is secret hidden once more: one document may name what another one keeps. */
+/** Joins the errors and hides secret values again, because one document may name a value that another one holds. */
 async function together(cluster: Cluster, wrong: readonly Wrong[], written: Written): Promise<Refusal> {
   const messages: string[] = [];
   for (const one of wrong.slice(0, mostTold)) messages.push(await inDocument(one, written));

@@ -1,4 +1,4 @@
-// Which documents can be dry-run now, and which need a namespace or a kind that others among them create first.
+// Splits manifest documents into those that can be dry-run now and those that need a new namespace or kind.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
@@ -39,7 +39,7 @@ export async function splitStages(
   return { now, laterText, laterCount: later.length };
 }
 
-/** Two documents about one object: which of them is meant can't be told. By group, as versions are views of one object. */
+/** Refuses two documents for the same object. It compares by API group, because versions are views of one object. */
 export function duplicateIn(documents: readonly ManifestDocument[], namespace: string | null): Refusal | null {
   const seen = new Map<string, ManifestDocument>();
   for (const one of documents) {

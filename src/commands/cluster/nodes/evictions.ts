@@ -1,4 +1,4 @@
-// Evictions as changes of a plan, and what approvers must know of them.
+// Builds the pod evictions of a drain plan, with the risks that approvers must know.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -14,8 +14,8 @@ export interface Leaving {
 }
 
 /**
- * Of the pod with this uid and no other. What is approved of it is what is lost: whose it is, none where nothing creates it
- * again, and its emptyDir volumes.
+ * Evicts only the pod with this uid. The approved state shows what is lost: the pod's owners (none if nothing recreates
+ * it) and its emptyDir volumes.
  */
 export function evictionOf(
   { pod, fate }: Leaving,
@@ -44,7 +44,7 @@ export function evictionOf(
   };
 }
 
-/** From the changes alone, so that the same approved evictions have the same risks whatever else runs on the node by then. */
+/** Uses only the changes, so that the approved evictions keep the same risks whatever else runs on the node later. */
 export function evictionRisks(evictions: readonly ObjectChange[], node: string): readonly RiskFact[] {
   if (evictions.length === 0) return [];
   const count = evictions.length === 1 ? "1 pod is" : `${evictions.length} pods are`;
@@ -80,7 +80,7 @@ export function guardedLast(leaving: readonly Leaving[], budgets: readonly KubeO
   return [...leaving.filter((one) => !isGuarded(one)), ...leaving.filter(isGuarded)];
 }
 
-/** The API server never evicts a pod that two budgets are about. */
+/** Refuses if two budgets cover one pod, because the API server never evicts such a pod. */
 export function twiceGuarded(leaving: readonly Leaving[], budgets: readonly KubeObject[]): Refusal | null {
   for (const { pod } of leaving) {
     const [first, second] = budgets.filter((budget) => guards(budget, pod));

@@ -1,4 +1,4 @@
-// Where pods can go that a node no longer takes.
+// Counts the other schedulable nodes, and builds the notes and risks for a cordon or a drain.
 import { textAt } from "../../../core/json/json.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";

@@ -1,4 +1,4 @@
-// The pods of a node, and what has a word about their eviction: the DaemonSets and disruption budgets that are there.
+// Reads the pods of a node, and the DaemonSets and disruption budgets that affect their eviction.
 import { textAt } from "../../../core/json/json.ts";
 import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -10,9 +10,9 @@ const mostPods = 2_000;
 
 export interface PodsOnNode {
   readonly kind: Kind;
-  /** By namespace and name. */
+  /** Sorted by namespace and name. */
   readonly pods: readonly KubeObject[];
-  /** `namespace/name` of DaemonSets that pods here name and that are no more. */
+  /** `namespace/name` of DaemonSets that these pods name as owner but that do not exist. */
   readonly missingSets: ReadonlySet<string>;
 }
 

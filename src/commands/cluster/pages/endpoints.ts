@@ -1,4 +1,4 @@
-// Which addresses answer for a service: EndpointSlices, and the older Endpoints.
+// Renders the `describe` summary of EndpointSlices and the older Endpoints: the addresses behind a service.
 import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
@@ -51,7 +51,7 @@ export function endpointsParts(object: KubeObject): readonly Part[] {
   ];
 }
 
-/** Those that don't answer come first. */
+/** Endpoints that are not ready come first. */
 export function endpointRows(endpoints: readonly Endpoint[]): readonly Part[] {
   if (endpoints.length === 0) return [];
   const rows = endpoints

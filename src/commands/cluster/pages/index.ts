@@ -1,4 +1,4 @@
-// Kinds that have a page of their own; of all others the object itself is shown.
+// Maps kinds to their `describe` summary pages. Other kinds are shown as the object itself.
 import { apiVersionOf, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -21,7 +21,7 @@ const pages: ReadonlyMap<string, Page> = new Map<string, Page>([
   ["networking.k8s.io/v1 NetworkPolicy", networkPolicyPage],
 ]);
 
-/** What matters most of the object comes first; null for a kind without a page. */
+/** Renders the object's page, most important facts first. Returns null for a kind without a page. */
 export async function pageOf(
   cluster: Cluster,
   { kind }: ObjectRef,

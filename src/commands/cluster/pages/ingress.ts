@@ -1,4 +1,4 @@
-// An ingress on a phone: what is reached under which address, and whether anything answers there.
+// Renders the `describe` summary of an Ingress: its addresses, their services and whether those have endpoints.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
@@ -12,7 +12,7 @@ export async function ingressPage(cluster: Cluster, ingress: KubeObject): Promis
   return ingressParts(ingress, await related(cluster, "EndpointSlice", { namespace }));
 }
 
-/** With the EndpointSlices of its namespace. */
+/** `slices` are the EndpointSlices of the ingress's namespace. */
 export function ingressParts(ingress: KubeObject, slices: Found): readonly Part[] {
   const other = at(ingress, "spec", "defaultBackend");
   const rules = listAt(ingress, "spec", "rules").flatMap((rule) => {

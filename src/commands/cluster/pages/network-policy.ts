@@ -1,4 +1,4 @@
-// A network policy in sentences: whom it is about, who may reach them, and what they may reach.
+// Renders the `describe` summary of a NetworkPolicy: the pods it selects and the traffic it allows.
 import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
@@ -13,7 +13,7 @@ export async function networkPolicyPage(cluster: Cluster, policy: KubeObject): P
   return networkPolicyParts(policy, pods);
 }
 
-/** A direction that is among its types and has no rule is closed; one that is not among them is left as it is. */
+/** A direction listed in `policyTypes` is closed if it has no rule. An unlisted direction is not restricted. */
 export function networkPolicyParts(policy: KubeObject, pods: Found): readonly Part[] {
   const said = listAt(policy, "spec", "policyTypes").map(String);
   // Without types: Ingress always, Egress where there are rules for it (networking.k8s.io/v1, NetworkPolicySpec).

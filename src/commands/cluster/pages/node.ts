@@ -1,4 +1,4 @@
-// A node on a phone: whether it works, what it takes, and how full it is.
+// Renders the `describe` summary of a Node: its conditions, its taints and how full it is.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
@@ -58,7 +58,10 @@ const units = {
   memory: (text: string) => mebibytes(quantity(text) ?? 0),
 };
 
-/** What running pods request, of what the node has for pods: by this the scheduler decides, whatever is used. */
+/**
+ * Compares the requests of running pods with the node's allocatable resources. The scheduler decides by these, not by
+ * usage.
+ */
 function fullness(node: KubeObject, pods: Found): readonly Part[] {
   if (pods === null)
     return [{ kind: "small", text: ["You can't list the pods of all namespaces, so requests are not shown."] }];

@@ -1,4 +1,4 @@
-// A resource quota on a phone: what is nearly used up comes first.
+// Renders the `describe` summary of a ResourceQuota, with the fullest resources first.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";

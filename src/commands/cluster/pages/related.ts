@@ -1,4 +1,4 @@
-// Objects that a page tells of besides its own, as far as the asker may read them.
+// Lists the related pods or EndpointSlices for a `describe` summary, and formats shared parts of summaries.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part, Text } from "../../../core/messages/message.ts";
@@ -8,7 +8,7 @@ import { counted } from "../../../core/text/plural.ts";
 
 export type Found = readonly KubeObject[] | null;
 
-/** null where they can't be read: the page says so, and tells the rest. */
+/** Lists with the requester's rights. Returns null if they can't be read; the page says so and shows the rest. */
 export async function related(
   cluster: Cluster,
   kind: "Pod" | "EndpointSlice",
@@ -25,7 +25,7 @@ export interface Field {
   readonly value: Text;
 }
 
-/** Without those that have nothing to say. */
+/** Leaves out fields with an empty value. */
 export function fieldsPart(fields: readonly (readonly [label: string, value: string])[]): Part {
   const told = fields.filter(([, value]) => value !== "").map(([label, value]): Field => ({ label, value: [value] }));
   return { kind: "fields", fields: told };

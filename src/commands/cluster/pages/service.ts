@@ -1,4 +1,4 @@
-// A service on a phone: whether anything answers, which pods it chooses, and how it is reached.
+// Renders the `describe` summary of a Service: its endpoints, the pods it selects, and its ports and addresses.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// What the calls of the rollout verbs take in a cluster.
+// The RBAC rules that the verbs on workloads and grants need in a cluster.
 import type { AccessRule } from "../../../core/verbs/action.ts";
 
 const patch = (resource: string, subresource?: string): AccessRule => ({
@@ -10,7 +10,7 @@ const patch = (resource: string, subresource?: string): AccessRule => ({
 
 export const patchWorkloads: readonly AccessRule[] = [patch("deployments"), patch("statefulsets"), patch("daemonsets")];
 export const patchDeployments: readonly AccessRule[] = [patch("deployments")];
-/** The objects too: recovery bumps their versions, since a Scale has none of its own. */
+/** Also covers the workloads: recovery bumps their versions, because a Scale has none of its own. */
 export const patchScales: readonly AccessRule[] = [
   patch("deployments", "scale"),
   patch("statefulsets", "scale"),
@@ -21,8 +21,8 @@ export const patchScales: readonly AccessRule[] = [
 const rbac = "rbac.authorization.k8s.io";
 
 /**
- * A grant's own objects, which people who can otherwise only read see nothing of, are made and read back, and its token is made.
- * Accounts, Secrets and tokens stand in one namespace that holds nothing else.
+ * Rights to write and read back a grant's objects, which read-only people can't see, and to create its token.
+ * Service accounts, Secrets and tokens live in one namespace that holds nothing else.
  */
 const makeGrants = (verbs: readonly string[]): readonly AccessRule[] => [
   { group: rbac, resource: "rolebindings", verbs: [...verbs, "get"] },

@@ -1,10 +1,10 @@
-// Values of a manifest that are not what was typed: `defaultMode: 0400` is 256.
+// Warns about manifest values that YAML parses differently than typed, such as `0400` as 256.
 import { textAt } from "../../../core/json/json.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
 import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { visible } from "../../../core/text/visible.ts";
 
-/** A sentence for the document, or none. */
+/** Returns one sentence for the document, or none. */
 export function readAsWords({ content, readAs = [] }: ManifestDocument): readonly string[] {
   if (readAs.length === 0) return [];
   const name = `${textAt(content, "kind")} ${textAt(content, "metadata", "name")}`;

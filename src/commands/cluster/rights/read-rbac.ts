@@ -1,4 +1,4 @@
-// The roles and bindings of a cluster that the asker may read, and what they may not.
+// Reads a cluster's RBAC roles and bindings, and lists the kinds that the requester may not read.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -8,14 +8,16 @@ import type { Roles } from "../../../kubernetes/who-can.ts";
 export interface ReadRbac {
   readonly bindings: readonly KubeObject[];
   readonly roles: Roles;
-  /** Kinds that the asker may not list there. */
+  /** Kinds that the requester may not list there. */
   readonly unread: readonly string[];
 }
 
 const kinds = ["ClusterRoleBinding", "ClusterRole", "RoleBinding", "Role"] as const;
 const pageSize = 500;
 
-/** Of one namespace, or of all for null; `isWide`: what is in no namespace is asked about, which only ClusterRoleBindings let. */
+/**
+ * Reads one namespace, or all for null. `isWide` means a cluster-scoped kind, which only ClusterRoleBindings can allow.
+ */
 export async function readRbac(
   cluster: Cluster,
   { namespace, isWide }: { readonly namespace: string | null; readonly isWide: boolean },

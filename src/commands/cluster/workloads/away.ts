@@ -1,11 +1,11 @@
-// What of the bot itself does not work, said beside what somebody asked: nothing while all is well.
+// Adds a warning to an answer for each component of the bot that is unavailable.
 
 import { bold, type Message, message, type Part, time } from "../../../core/messages/message.ts";
 import { partList } from "../../../core/parts.ts";
 import type { PartHealth } from "../../../core/ports/health.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 
-/** The very message that came in while all is well. */
+/** Returns the same message object if all components work. */
 export function withAway(answer: Message, parts: readonly PartHealth[]): Message {
   const away = parts.filter((part) => part.says !== null);
   if (away.length === 0) return answer;

@@ -1,4 +1,4 @@
-// Marks the revisions of a workload that failed or were rolled back, from its own history and from the bot's requests.
+// Marks the revisions of a workload that failed or were rolled back, from its history and the bot's requests.
 
 import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
@@ -46,7 +46,7 @@ function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): s
     const ofRollout = textAt(change?.before, "metadata", "annotations", rolloutRevision);
     if (invocation.verb === "abort" && ofRollout === String(revision)) return `was aborted${credit}`;
     if (invocation.verb !== "rollback" && invocation.verb !== "undo") continue;
-    // Going forward to a bad revision again says nothing against the one that was left.
+    // A move to a bad revision says nothing against the revision that it left.
     if (plan.risks.some(({ kind }) => kind === "bad-revision")) continue;
     if (plan.undo.kind === "command" && plan.undo.invocation.args.to === String(revision))
       return `${plan.replacesFailing === true ? "had no ready pod and " : ""}was rolled back${credit}`;
@@ -69,7 +69,7 @@ function failedByBot({ template }: Revision, past: readonly PastChange[]): strin
     : null;
 }
 
-/** By anybody: the next revision brought back a template that is older than this one. */
+/** Whether anybody rolled it back: the next revision restored a template that is older than this one. */
 function isRolledBack(one: Revision, all: readonly Revision[]): boolean {
   const next = all.find((other) => numbersOf(other).includes(one.revision + 1));
   if (next === undefined) return false;

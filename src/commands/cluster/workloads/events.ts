@@ -1,4 +1,4 @@
-// Kubernetes events, in kubectl's order and with its counts.
+// Lists and formats Kubernetes events, with kubectl's sort key and counts.
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -18,7 +18,7 @@ export interface EventLine {
 export interface EventQuery {
   readonly namespace: string | null;
   readonly involved?: ObjectRef;
-  /** Also of what it owns: a workload's pods are where most goes wrong. */
+  /** Includes events of the objects that it owns, because most failures show on a workload's pods. */
   readonly withOwned?: true;
   readonly warningsOnly?: boolean;
 }
@@ -31,12 +31,12 @@ export interface Events {
 }
 
 const pageSize = 500;
-/** A cluster that has more events than these has trouble that no list tells. */
+/** Beyond this many pages, a cluster has problems that no list of events explains. */
 const mostPages = 20;
 
 /**
- * All of them, since the server lists by name and not by time. kubectl: pkg/cmd/events/event_printer.go; sorted by
- * series.lastObservedTime, lastTimestamp, eventTime.
+ * Reads all pages, because the server lists by name and not by time.
+ * kubectl: pkg/cmd/events/event_printer.go; sorted by series.lastObservedTime, lastTimestamp, eventTime.
  */
 export async function listEvents(cluster: Cluster, query: EventQuery): Promise<Events | Refusal> {
   const kind = await cluster.kindOf("events");
@@ -62,7 +62,9 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   return page;
 }
 
-/** By uid, so that an earlier object of the name is not meant; the kubelet names nodes by their name, not their uid. */
+/**
+ * Selects by uid, to exclude an earlier object of the same name. Nodes go by name, because the kubelet gives no uid.
+ */
 function selectorOf({ kind, name, uid }: ObjectRef): string {
   const byName = `involvedObject.name=${name},involvedObject.kind=${kind.kind}`;
   return kind.kind === "Node" && kind.group === "" ? byName : `${byName},involvedObject.uid=${uid}`;
@@ -97,14 +99,14 @@ function firstTime(...values: readonly (Json | undefined)[]): number {
 
 export const eventColumns = ["LAST SEEN", "REASON", "MESSAGE"] as const;
 
-/** Few columns, so that the sentence can be read on a phone: a warning is marked, a count stands with its reason. */
+/** Uses few columns so that the message fits a phone. A warning gets a mark, and the count follows the reason. */
 export function eventRow(event: EventLine): readonly [string, string, string] {
   const mark = event.type === "Warning" ? "⚠️ " : "";
   const times = event.count > 1 ? ` ×${event.count}` : "";
   return [clock(event.at).slice(event.at === 0 ? 0 : "2026-".length), `${mark}${event.reason}${times}`, event.text];
 }
 
-/** UTC, to the second. */
+/** Formats a time in UTC, to the second. */
 export function clock(ms: number): string {
   return ms === 0 ? "unknown" : `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")}Z`;
 }

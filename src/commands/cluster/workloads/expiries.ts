@@ -1,4 +1,4 @@
-// The lines of `status` about certificates that end soon.
+// Adds lines about certificates that expire soon to the answer of `status`.
 import { typedName } from "../../../core/kube/kube.ts";
 import { code, type Message, message, type Part, time } from "../../../core/messages/message.ts";
 import type { Checks } from "../../../core/ports/checks.ts";
@@ -11,7 +11,7 @@ const made = new WeakMap<Message, { readonly of: readonly Expiry[]; readonly mes
 
 type Seen = readonly { readonly overview: Overview | null }[];
 
-/** The policy is asked about no more of them than it takes. */
+/** Picks the soonest expiries that the person may see, with as few policy checks as possible. */
 export function expiriesToShow(seen: Seen, checks: Checks): readonly Expiry[] {
   if (seen.every(({ overview }) => overview?.expiries === undefined)) return [];
   const due = seen.flatMap(({ overview }) => overview?.expiries ?? []).sort((a, b) => a.endsAt - b.endsAt);
@@ -20,7 +20,7 @@ export function expiriesToShow(seen: Seen, checks: Checks): readonly Expiry[] {
   return shown;
 }
 
-/** The very message that came in while nothing ends soon. */
+/** Returns the same message object if nothing expires soon. */
 export function withExpiries(answer: Message, seen: Seen, shown: readonly Expiry[]): Message {
   if (shown.length === 0) return answer;
   const last = made.get(answer);

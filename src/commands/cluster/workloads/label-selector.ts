@@ -1,15 +1,16 @@
-// A label selector as people type it. Source: apimachinery pkg/labels/selector.go.
+// Validates a typed Kubernetes label selector.
+// Source: apimachinery pkg/labels/selector.go.
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
 const name = "[A-Za-z0-9](?:[\\w.-]{0,61}[A-Za-z0-9])?";
 const key = `(?:[a-z0-9][a-z0-9.-]{0,252}/)?${name}`;
 const value = `(?:${name})?`;
-/** Of a text without spaces around its signs. */
+/** Matches one requirement that has no spaces around its operators. */
 const requirement = new RegExp(
   `^(?:!?${key}|${key}(?:==?|!=)${value}|${key}[<>]\\d+|${key} (?:in|notin)\\(${value}(?:,${value})*\\))$`,
 );
 
-/** The same text, if each of its requirements can be read. */
+/** Returns the text unchanged if all of its requirements are valid. */
 export function readSelector(text: string): string | Refusal {
   if (text.trim() === "") return text;
   const wrong = requirementsIn(text).find((one) => !requirement.test(tight(one)));
@@ -28,7 +29,7 @@ const tight = (text: string): string =>
     .replaceAll(/\s+/g, " ")
     .replaceAll(/ ?([=!<>(),]) ?/g, "$1");
 
-/** Commas in parentheses part values. */
+/** Commas inside parentheses separate values, not requirements. */
 function requirementsIn(text: string): readonly string[] {
   const found: string[] = [];
   let isOpen = false;

@@ -1,4 +1,5 @@
-// What a workload owns, told by its name: events outlive the pods that they are about, and a pod that is gone has no owner to ask.
+// Recognises the objects that a workload owns by their names, to match events to it.
+// Events outlive their pods, and a deleted pod has no owner references to read.
 import { type Json, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 
@@ -8,7 +9,7 @@ const pod = `-${letter}{5}`;
 /** A hash of 32 bits, in decimal before its digits are replaced. */
 const hash = `-${letter}{6,10}`;
 
-/** Kind of the workload → kinds that it owns, with what follows its own name in theirs. */
+/** Maps a workload kind to the kinds that it owns, each with the suffix that follows the workload's name. */
 const owned: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Deployment: { ReplicaSet: hash, Pod: `${hash}${pod}` },
   Rollout: { ReplicaSet: hash, Pod: `${hash}${pod}` },

@@ -1,4 +1,4 @@
-// The ConfigMaps and Secrets whose change a pod notices, now or when it starts anew.
+// Lists the ConfigMaps and Secrets whose changes affect a pod, at once or after a restart.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Named } from "../../diagnose/named.ts";

@@ -1,4 +1,5 @@
-// Corrects an overview for Deployments whose pods a Rollout runs. The watch caches hold no Rollouts, so these are read on demand.
+// Corrects the `status` overview for Deployments whose pods an Argo Rollout runs.
+// The watch caches hold no Rollouts, so these are read on demand.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { numberAt } from "../../../core/json/json.ts";

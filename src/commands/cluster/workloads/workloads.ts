@@ -1,4 +1,4 @@
-// The kinds that the rollout verbs work on.
+// Lists the Kubernetes kinds that count as workloads, and those that can be scaled or paused.
 
 export const workloads = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"] as const;
 export const scalable = ["deployments.apps", "statefulsets.apps"] as const;

@@ -1,4 +1,4 @@
-// An API that another server adds to the cluster, such as metrics.k8s.io, and that does not answer.
+// Finds aggregated APIs, such as metrics.k8s.io, that do not answer.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
@@ -26,7 +26,7 @@ export const apiUnavailable: Cause = {
         {
           ...{ object: nameOf(api), since: available.since, harmed: harmedBy(world, group), next },
           says: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
-          // It is certain, but what people use may well go on.
+          // The finding is certain, but user-facing services may still work.
           evidence: [{ says: `${available.reason}: ${available.message}`, weight: 65 }],
         },
       ];
@@ -38,7 +38,7 @@ function serviceOf(api: KubeObject): Named | null {
   return name === "" ? null : { kind: "Service", namespace, name };
 }
 
-/** Workloads whose autoscaler asks this API in vain, and namespaces that can't end without it. */
+/** Returns the workloads whose autoscaler needs this API, and the namespaces that can't be deleted without it. */
 function harmedBy(world: World, group: string): readonly Named[] {
   const scaled = world
     .all("HorizontalPodAutoscaler")

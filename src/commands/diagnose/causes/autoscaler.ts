@@ -1,4 +1,4 @@
-// Autoscalers that can't do their work. At their minimum, or switched off by a workload scaled to 0, they are well.
+// Finds autoscalers that can't do their work. One at its minimum, or on a workload scaled to 0, is healthy.
 import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
@@ -20,7 +20,7 @@ export const scaledBy = (autoscaler: KubeObject): Named => ({
 /** Source: k8s.io/kubernetes pkg/controller/podautoscaler. */
 const lacksRequest = /missing (?:pod-level )?request for (\S+) in (?:container (\S+) of )?Pod/;
 
-/** Why it can't tell how many pods are needed; null where it can, or need not. */
+/** Returns the condition that says why it can't compute the replica count; null if it can, or need not. */
 function blindness(world: World, autoscaler: KubeObject) {
   const active = conditionIn(autoscaler, "ScalingActive");
   if (active?.isFalse !== true || active.reason === "ScalingDisabled") return null;

@@ -1,4 +1,4 @@
-// What can keep pods from nodes, in the words of people.
+// Lists the obstacles that keep the scheduler from placing a pod, each with its explanation and fix.
 import type { Obstacle } from "../scheduler-words.ts";
 
 interface Known {
@@ -12,7 +12,7 @@ interface Known {
 
 export interface Barrier {
   readonly slug: string;
-  /** null: whatever no other barrier names. */
+  /** null matches any obstacle that no other barrier names. */
   readonly obstacle: Obstacle | null;
   readonly resource?: string;
   readonly weight: number;

@@ -1,4 +1,4 @@
-// Containers whose program never gets to run.
+// Finds containers whose program never starts: a bad command, a failing hook or a refusal by the runtime.
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -18,7 +18,7 @@ interface Fails {
   readonly what: string;
 }
 
-/** By runc, by shells, and by the kernel. */
+/** Error messages of runc, shells and the kernel. */
 const words = /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
 
 function command(world: World, pod: KubeObject, container: Container): Fails | null {

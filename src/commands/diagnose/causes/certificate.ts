@@ -1,4 +1,4 @@
-// Certificates that browsers refuse, or will soon.
+// Finds ingress TLS certificates that are missing, expired, for another host, or about to expire.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { reachedBy } from "../behind.ts";
@@ -9,7 +9,7 @@ import { type Named, nameOf } from "../named.ts";
 import { backendsOf, type World } from "../world.ts";
 
 const dayMs = 24 * 3_600_000;
-/** What renews certificates does it 30 days before, as a rule: later than this it has failed. */
+/** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */
 const soonMs = 14 * dayMs;
 
 interface Use {
@@ -28,7 +28,7 @@ const usesOf = (world: World): readonly Use[] =>
     }),
   );
 
-/** People reach these by the hosts of one certificate. */
+/** Returns the services that the hosts of one certificate route to. */
 const servicesFor = (ingress: KubeObject, hosts: readonly string[]): readonly string[] =>
   hosts.length === 0
     ? backendsOf(ingress)

@@ -1,4 +1,4 @@
-// PersistentVolumeClaims that have no volume.
+// Finds PersistentVolumeClaims that are missing or have no volume.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isWanted, namedIn } from "../among-pods.ts";
@@ -9,10 +9,10 @@ import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
 
-/** Making a volume takes most providers less. */
+/** Most providers create a volume in less time. */
 const makingMs = 2 * 60_000;
 
-/** Provisioners try again more and more seldom, but at least as often. */
+/** Provisioners back off, but retry at least this often. */
 const againMs = 10 * 60_000;
 
 const claimsOf = (pod: KubeObject): readonly string[] =>
@@ -20,7 +20,7 @@ const claimsOf = (pod: KubeObject): readonly string[] =>
     .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
     .filter((name) => name !== "");
 
-/** Pods that can't run for want of the claim. */
+/** Returns the pods that use the claim and are not ready. */
 export const usersOf = (world: World, claim: Named): readonly Named[] =>
   world
     .all("Pod")
@@ -37,7 +37,7 @@ interface Unbound {
   readonly since?: number | null;
 }
 
-/** The words of pkg/controller/volume/persistentvolume/pv_controller.go and of external provisioners. */
+/** Matches the messages of pkg/controller/volume/persistentvolume/pv_controller.go and of external provisioners. */
 function unbound(world: World, claim: KubeObject): Unbound | null {
   const phase = textAt(claim, "status", "phase");
   const told = world.events(nameOf(claim)).map((event) => ({
@@ -55,7 +55,7 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
     return { why: "class", said: `StorageClass ${name} was looked for and is not there.`, weight: 95 };
   // The class may have come after the claim.
   const current = world.get(storageClass) === undefined ? told : told.filter(({ message }) => !noClass.test(message));
-  // Between two tries the claim waits, and the controllers say so; what failed just now still counts.
+  // Between two attempts the newest event only says that the claim waits, so a recent failure still counts.
   const last =
     current.find(({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < againMs) ??
     current[0];

@@ -1,4 +1,4 @@
-// A container whose program ends with an error.
+// Finds containers whose program exits with an error.
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
@@ -50,7 +50,7 @@ function signOf(world: World, pod: KubeObject) {
   return { key: `${container.name} ${container.end?.exitCode}`, since, container, why };
 }
 
-/** 126 and 127 are commands that can't be run at all, and what was out of memory is told as such. */
+/** Exit codes 126 and 127 mean that the command can't run at all. These and OOM kills have their own causes. */
 export const isCrash = ({ end, restarts, waits }: Container): boolean =>
   end !== null &&
   end.reason !== "OOMKilled" &&

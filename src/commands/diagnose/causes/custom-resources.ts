@@ -1,4 +1,4 @@
-// What operators say of their own objects.
+// Finds degraded Argo Rollouts, and custom resources whose operator reports that they are not ready.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { analysisLines, rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
@@ -66,7 +66,7 @@ const notReady: Cause = {
       const from = ready.since ?? momentAt(object, "metadata", "creationTimestamp") ?? world.at;
       const isLasting = world.at - from >= usualMs && !isOutdated(object);
       const isAsked = world.target !== null && keyOf(world.target) === keyOf(on);
-      // Nobody notices these while their Secret is good, and their own causes say when it is not.
+      // These harm nobody while their Secret is valid, and their own causes report when it is not.
       if (!isAsked && (!isLasting || ["Certificate", "ExternalSecret"].includes(on.kind))) return [];
       const said = [ready.reason, ready.message].filter((text) => text !== "").join(": ");
       return [

@@ -1,4 +1,4 @@
-// Tools that make Secrets and did not: what needs them waits.
+// Finds Secrets that cert-manager or External Secrets failed to create.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
@@ -6,7 +6,7 @@ import { conditionIn } from "../conditions.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
-/** Issuing and fetching take some minutes. Since when they fail tells nothing: each try sets it anew. */
+/** Issuing and fetching take some minutes. The time of the failure is useless as a start: each attempt resets it. */
 const usualMs = 5 * 60_000;
 
 const secretOf = (object: KubeObject, name: string): Named => ({ ...nameOf(object), kind: "Secret", name });

@@ -1,4 +1,4 @@
-// Disruption budgets that allow no eviction.
+// Finds PodDisruptionBudgets that block a drain, allow no eviction or select no pods.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
@@ -14,7 +14,7 @@ const covers = (budget: KubeObject, pod: KubeObject): boolean =>
 const allowsNone = (budget: KubeObject): boolean =>
   numberAt(budget, 0, "status", "disruptionsAllowed") === 0 && numberAt(budget, 0, "status", "expectedPods") > 0;
 
-/** It wants as many pods as there are, so that not even a well workload lets one go. */
+/** The budget requires every pod, so even a healthy workload allows no eviction. */
 const isTooStrict = (budget: KubeObject): boolean =>
   allowsNone(budget) &&
   numberAt(budget, 0, "status", "desiredHealthy") >= numberAt(budget, 0, "status", "expectedPods");
@@ -30,12 +30,12 @@ const drainBlocked: Cause = {
   find: (world) =>
     world.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
-      // Only whoever asks about the node has all pods on it.
+      // All pods of a node are read only when the node is the target.
       const isAsked = world.target?.kind === "Node" && world.target.name === name;
       if (at(node, "spec", "unschedulable") !== true || !isAsked) return [];
       const left = world.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
       const budgets = world.all("PodDisruptionBudget").filter(allowsNone);
-      // Where others stay too, nobody drains the node: it only takes no new pods.
+      // If other pods remain too, nobody is draining the node: it is only cordoned.
       if (left.some((pod) => !budgets.some((budget) => covers(budget, pod)))) return [];
       return budgets.flatMap((budget) => {
         const held = left.find((pod) => covers(budget, pod));
@@ -89,7 +89,7 @@ const forNothing: Cause = {
   mend: "Correct its selector, or delete it.",
   find: (world) =>
     world.all("PodDisruptionBudget").flatMap((budget) => {
-      // The name tells for whom it was meant; without that nobody misses it.
+      // The budget's name suggests the intended workload. Without one, nothing is reported.
       const meant = ["Deployment", "StatefulSet"]
         .map((kind) => world.get({ ...nameOf(budget), kind }))
         .find((one) => one !== undefined);

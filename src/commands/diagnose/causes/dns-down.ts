@@ -1,4 +1,4 @@
-// The cluster's own DNS, which nearly everything needs.
+// Detects that no pod of the cluster's DNS is ready.
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isWanted } from "../among-pods.ts";
 import type { Cause } from "../cause.ts";

@@ -1,4 +1,4 @@
-// Pods that a node or their own limits ended as a whole.
+// Finds failed pods: evicted, past their deadline, refused by the kubelet or lost with their node.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, type Group, isShort, onWorkload } from "../among-pods.ts";
@@ -16,7 +16,7 @@ interface Ended {
   readonly said: string;
 }
 
-/** A pod that ended once and has a successor is no trouble any more. */
+/** A pod that failed once and was replaced is no longer a problem. */
 const recentMs = 15 * 60_000;
 const oftenMs = 60 * 60_000;
 const dayMs = 24 * oftenMs;
@@ -35,7 +35,7 @@ function endedOf(world: World, pod: KubeObject): Ended | null {
   return reason === "" || since === null ? null : { key: "", since, reason, said };
 }
 
-/** Nothing replaces a pod that stands alone; of others it matters while pods are missing, or when it happens again and again. */
+/** Nothing replaces a bare pod. Other failures matter while the workload lacks pods, if they are recent or repeated. */
 function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean {
   const age = world.at - (sign.since ?? 0);
   const kind = textAt(workload, "kind");

@@ -1,4 +1,4 @@
-// A release of Helm that came to no good end: the next one starts from a state that nobody wanted, or is refused.
+// Finds Helm releases that failed or are stuck, so that the next upgrade starts from a bad state or is refused.
 import { textAt } from "../../../core/json/json.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";

@@ -1,4 +1,4 @@
-// An image that can't be fetched, told apart by the registry's own words.
+// Finds images that can't be pulled, and classifies the failure by the registry's error message.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
@@ -51,7 +51,7 @@ function signOf(world: World, pod: KubeObject) {
   };
 }
 
-/** Without the image's name and address: the tag 1.0.403 is no refusal. */
+/** Ignores the image's name and URL, so that the tag 1.0.403 is not read as HTTP 403. */
 function whyIn(text: string, image: string): Said | null {
   const answer = text.replaceAll(/https?:\/\/\S+/g, "").replaceAll(image, "");
   return (Object.keys(whys) as readonly Said[]).find((why) => whys[why].test(answer)) ?? null;

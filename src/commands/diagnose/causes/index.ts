@@ -1,4 +1,4 @@
-// Every cause that is known. The page of causes is made from it.
+// Lists every diagnosis cause. The docs page of causes is generated from this list.
 import type { Cause } from "../cause.ts";
 import { apiUnavailable } from "./api-unavailable.ts";
 import { autoscalerCauses } from "./autoscaler.ts";

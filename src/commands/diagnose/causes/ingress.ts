@@ -1,4 +1,4 @@
-// Ingresses that can't lead people to where they want.
+// Finds ingresses with a missing service, port or class, or with a path that another ingress claims too.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -28,7 +28,7 @@ const missingService: Cause = {
     }),
 };
 
-/** Workloads of nearly this name that no ingress leads to: others have nothing to do with it. */
+/** Returns workloads with a similar name that no ingress routes to. Others are unrelated. */
 function meantBy(world: World, service: Named): readonly Named[] {
   const reached = new Set(world.all("Ingress").flatMap((ingress) => reachedBy(world, ingress).map(keyOf)));
   return ["Deployment", "StatefulSet"]
@@ -49,7 +49,7 @@ const missingPort: Cause = {
         const found = world.get({ ...nameOf(ingress), kind: "Service", name: service });
         const ports = listAt(found, "spec", "ports");
         const isThere = ports.some((one) => [at(one, "port"), at(one, "name")].includes(port));
-        // What leads out of the cluster needs no ports.
+        // A service that points outside the cluster needs no ports.
         if (found === undefined || port === undefined || isThere || ports.length === 0) return [];
         const has = ports.map((one) => [at(one, "port"), at(one, "name")].filter((word) => word).join(" "));
         return [

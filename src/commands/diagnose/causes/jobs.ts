@@ -1,4 +1,4 @@
-// Jobs that gave up, and CronJobs that start none.
+// Finds failed Jobs, and CronJobs that start no Jobs.
 
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -59,14 +59,14 @@ function whyIn(job: KubeObject, reason: string): string {
 
 type CronWords = Pick<Cause, "slug" | "means" | "shownBy" | "mend"> & {
   readonly reasons: readonly string[];
-  /** One run that is left out is no trouble. */
+  /** How often the event must occur: one skipped run is no problem. */
   readonly atLeast: number;
   readonly says: (cron: KubeObject) => string;
   readonly edit: string;
   readonly still: (world: World, cron: KubeObject, event: KubeObject) => boolean;
 };
 
-/** What the CronJob controller says: pkg/controller/cronjob/cronjob_controllerv2.go. */
+/** Builds a cause from the CronJob controller's events: pkg/controller/cronjob/cronjob_controllerv2.go. */
 const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronWords): Cause => ({
   ...words,
   layer: "workload",

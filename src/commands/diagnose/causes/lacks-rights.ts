@@ -1,4 +1,4 @@
-// A program that asks the API server for something and may not have it.
+// Finds programs that exit because their service account lacks an RBAC right.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
@@ -22,7 +22,7 @@ interface Right {
 }
 
 function rightIn(log: string): Right | null {
-  // What a program goes on after is not why it ends.
+  // An error that the program survives is not why it exits.
   if (!reasonIn(log).includes("is forbidden")) return null;
   const found = [...log.replaceAll('\\"', '"').matchAll(new RegExp(refusal, "g"))].at(-1);
   if (found === undefined) return null;
@@ -34,7 +34,7 @@ function signOf(world: World, pod: KubeObject) {
   const failing = isWanted(pod) ? containersOf(pod).filter((one) => isFailing(one, world.at)) : [];
   const right = failing.map(({ name }) => rightIn(world.log(pod, name))).find((one) => one !== null);
   const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
-  // A log may name any account: nobody is told to give rights to another one.
+  // A log can name any account, so only rights for the pod's own account are suggested.
   if (right?.account !== own) return null;
   return { ...right, key: Object.values(right).join(" "), since: troubledSince(world, pod, ["BackOff"]) };
 }

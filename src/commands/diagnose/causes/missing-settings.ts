@@ -1,4 +1,4 @@
-// A ConfigMap, a Secret or an entry of one that pods need and that is not there.
+// Finds ConfigMaps, Secrets or keys that pods need and that do not exist.
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
@@ -44,7 +44,7 @@ function signOf(world: World, pod: KubeObject) {
   for (const said of [...waits.map(({ waitsBecause }) => waitsBecause), ...told]) {
     const lacking = lackingIn(said);
     if (lacking === null) continue;
-    // It may have come since: then the next try succeeds.
+    // It may have been created since: then the next attempt succeeds.
     const there = world.get(namedIn(pod, lacking.kind, lacking.name));
     if (there !== undefined && (lacking.entry === "" || hasEntry(there, lacking.entry))) continue;
     const since = troubledSince(world, pod, ["Failed", "FailedMount"]);

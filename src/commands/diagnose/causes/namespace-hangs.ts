@@ -1,4 +1,4 @@
-// A namespace that was deleted and does not go.
+// Finds namespaces that are stuck in deletion.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";

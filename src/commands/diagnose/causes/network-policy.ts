@@ -1,4 +1,4 @@
-// Network policies that cut a workload off. They add up: what one allows is allowed.
+// Finds network policies that cut a workload off. Policies are additive: what one allows is allowed.
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
@@ -14,7 +14,7 @@ import type { World } from "../world.ts";
 
 type Direction = "Ingress" | "Egress";
 
-/** An older policy lets through what is needed, perhaps by rules that only the network's own kinds know. */
+/** An older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
 const newMs = 24 * 3_600_000;
 
 const policiesOn = (world: World, pod: KubeObject, direction: Direction): readonly KubeObject[] =>
@@ -54,7 +54,7 @@ const blocksAll: Cause = {
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const pod = podsBehind(world, service).find(isReady);
-      // Without an address of its own a service is only for names.
+      // A headless service only provides DNS names.
       if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return [];
       const policies = policiesOn(world, pod, "Ingress");
       const policy = newest(policies);

@@ -1,4 +1,4 @@
-// The pods that suffer from a node's trouble.
+// Lists the pods that a node's problem affects.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isShort, isWanted } from "../among-pods.ts";
@@ -13,8 +13,8 @@ import type { World } from "../world.ts";
 const slackMs = 2 * 60_000;
 
 /**
- * Those that wait for a node and could go there if it were well, and those on it that it ended; with `stops` also those that stopped
- * being ready with it. What failed before it fails for a reason of its own.
+ * Returns pending pods that could run on the node if it were healthy, and pods that it evicted. With `stops`, also
+ * returns pods that became unready with it. A pod that failed earlier has a cause of its own.
  */
 export function harmedBy(world: World, node: KubeObject, since: number | null, stops: boolean): readonly Named[] {
   const name = textAt(node, "metadata", "name");

@@ -1,4 +1,4 @@
-// Nodes that are in trouble of their own.
+// Finds nodes that are not ready, have no network, are under pressure or have stopped reporting.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
@@ -15,7 +15,7 @@ type Words = Pick<Cause, "slug" | "means" | "mend"> & {
   readonly next: (node: KubeObject) => readonly Next[];
 };
 
-/** A short flutter is none. */
+/** A condition that flaps briefly is no problem. */
 const settledMs = 30_000;
 
 const sick = ({ type, says, next, ...words }: Words): Cause => ({
@@ -30,7 +30,7 @@ const sick = ({ type, says, next, ...words }: Words): Cause => ({
       const since = isSick ? momentAt(condition, "lastTransitionTime") : null;
       if (!isSick || world.at - (since ?? 0) < settledMs) return [];
       const harmed = harmedBy(world, node, since, ["Ready", "NetworkUnavailable"].includes(type));
-      // Cordoned, and nothing misses it: somebody works on it.
+      // A cordoned node that affects no pod is under maintenance.
       if (isCordoned(node) && harmed.length === 0) return [];
       const { name } = nameOf(node);
       return [

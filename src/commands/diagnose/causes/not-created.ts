@@ -1,4 +1,4 @@
-// Pods that have a node and hang before their first container starts.
+// Finds scheduled pods that are stuck before their first container starts, on a volume or on the network.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, type Group, isWanted, onWorkload } from "../among-pods.ts";
@@ -42,7 +42,7 @@ function hangs(world: World, pod: KubeObject): Hangs | null {
   const began = changedAt(pod, "PodScheduled") ?? (event === undefined ? null : firstSeen(event));
   if (event === undefined || began === null || world.at - began <= creatingMs) return null;
   const said = textAt(event, "message").trim();
-  // What is missing is a cause of its own.
+  // A missing ConfigMap or Secret has its own cause.
   if (lackingIn(said) !== null) return null;
   const kind = reasons[textAt(event, "reason")] ?? "mount";
   const volume = /volume "([^"]+)"|unmounted volumes=\[(\S+?)\]/.exec(said);
@@ -78,7 +78,7 @@ const events = (_: World, { pods, workload }: Group<Hangs>): readonly Next[] => 
   { kind: "run", label: "Events", verb: "events", on: nameOf(pods[0] ?? workload) },
 ];
 
-/** What to do about the pod that still has the volume, where the event names it; one that serves is left alone. */
+/** Returns next steps for the pod that still holds the volume, if the event names it. A ready pod is left alone. */
 function holders(world: World, { sign, workload }: Group<Hangs>): readonly Next[] {
   const named = /used by pod\(s\) (\S+(?:, \S+)*)/.exec(sign.said)?.[1]?.split(", ") ?? [];
   const namespace = textAt(workload, "metadata", "namespace");

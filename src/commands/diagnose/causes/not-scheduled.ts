@@ -1,4 +1,4 @@
-// Pods that the scheduler does not look at.
+// Finds pods that no scheduler considers, because of a scheduling gate or a missing scheduler.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, onWorkload } from "../among-pods.ts";

@@ -1,4 +1,4 @@
-// A container that the kernel ended.
+// Finds containers that the kernel killed for running out of memory.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";

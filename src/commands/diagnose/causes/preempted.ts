@@ -1,4 +1,4 @@
-// Pods that had to make room for more important ones.
+// Finds workloads whose pods were preempted by pods of a higher priority.
 import { textAt } from "../../../core/json/json.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import type { Cause } from "../cause.ts";
@@ -11,7 +11,7 @@ const recentMs = 60 * 60_000;
 
 export const preempted: Cause = {
   slug: "preempted",
-  // Like a quota, priorities say who gets what there is.
+  // Like a quota, priorities decide who gets the available resources.
   layer: "quota",
   means: "Pods were ended to make room for pods of a higher priority, and their successors find no node.",
   shownBy: "Kubernetes' events Preempted, while pods of the workload wait for a node.",

@@ -1,4 +1,4 @@
-// A container that the kubelet restarts, not its program.
+// Finds containers that the kubelet restarts because a liveness or startup probe fails.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";

@@ -1,4 +1,4 @@
-// Pods that run and get no requests, because they are not ready.
+// Finds running pods that get no requests because a readiness probe or gate fails.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
@@ -10,7 +10,7 @@ import { releaseBehind, rollBack } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
 
-/** Programs need a while to start; one that was ready has no such excuse. */
+/** Programs need time to start. A pod that was ready before gets no such grace period. */
 const startingMs = 2 * 60_000;
 const recentMs = 10 * 60_000;
 
@@ -59,7 +59,7 @@ const probeFails: Cause = {
     }),
 };
 
-/** The prober's words, short. */
+/** Summarizes the probe's error message. */
 function whyIn(said: string): string {
   const status = /statuscode: (\d+)/.exec(said)?.[1];
   if (status !== undefined) return ` with status ${status}`;

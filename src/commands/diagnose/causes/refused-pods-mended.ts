@@ -1,4 +1,4 @@
-// What to paste so that the API server accepts the pods.
+// Builds the quota patches and security settings to paste when the API server refuses pods.
 import { textAt } from "../../../core/json/json.ts";
 import { amountsIn, sum } from "../amounts.ts";
 import type { Uncreated } from "../creation.ts";
@@ -29,7 +29,7 @@ const settings: readonly (readonly [RegExp, string])[] = [
   [/\bprivileged\b/, "privileged: false"],
 ];
 
-/** Only what the API server misses; "" where no setting of a container mends it. */
+/** Lists only the settings that the API server asks for; "" if no container setting fixes the refusal. */
 export function securityContext(said: string): string {
   const wanted = settings.filter(([word]) => word.test(said)).map(([, line]) => `  ${line}`);
   return wanted.length === 0 ? "" : ["securityContext:", ...wanted].join("\n");

@@ -1,4 +1,4 @@
-// Pods that the API server refuses to create, told apart by its own words.
+// Finds pods that the API server refuses to create, and classifies the refusal by its message.
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { type Uncreated, uncreated } from "../creation.ts";
@@ -11,7 +11,7 @@ import { allowsMore, quotaText, securityContext } from "./refused-pods-mended.ts
 interface Words extends Pick<Cause, "slug" | "layer" | "means" | "mend"> {
   readonly said: RegExp;
   readonly says: (match: RegExpExecArray) => string;
-  /** What is to be mended, where that is not the workload. */
+  /** The object to fix, if it is not the workload. */
   readonly object?: (match: RegExpExecArray) => Pick<Named, "kind" | "name">;
   readonly next: (match: RegExpExecArray, one: Uncreated) => readonly Next[];
 }
@@ -83,7 +83,7 @@ const known: readonly Words[] = [
   },
 ];
 
-/** Told elsewhere: a webhook that does not answer is no refusal, and a namespace that ends takes nothing new. */
+/** Other causes report these: an unreachable webhook, and a namespace that is being deleted. */
 const others = /failed calling webhook|because it is being terminated/;
 
 const refused = ({ said, says, object, next, ...words }: Words): Cause => ({

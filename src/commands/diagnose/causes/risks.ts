@@ -1,4 +1,4 @@
-// What may fail later and is worth a look.
+// Finds risks that break nothing yet: a full quota, one replica, a `latest` tag, a cordon, zero replicas.
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
@@ -17,7 +17,7 @@ const nearlyFull: Cause = {
   find: (world) =>
     world.all("ResourceQuota").flatMap((quota) => {
       const { name, share } = fullest(quota);
-      // Numbers of objects are often just what is there.
+      // Quotas on object counts are often set to exactly what exists.
       if (share < 0.9 || !/^pods$|cpu|memory|storage/.test(name)) return [];
       const [used, hard] = [textAt(quota, "status", "used", name), textAt(quota, "status", "hard", name)];
       return [
@@ -77,7 +77,7 @@ const movingTag: Cause = {
 /** The tag stands after the last slash: before it a colon is a registry's port. */
 const isMoving = (image: string): boolean => /^[^:]+(?::latest)?$/.test(image.split("/").at(-1) ?? "");
 
-/** Told to who asks about that node: elsewhere it matters only where pods wait for it. */
+/** Reported only when the node is the target. Otherwise a cordon matters only if pods wait for the node. */
 const cordoned: Cause = {
   ...{ slug: "cordoned-node", layer: "node", isRisk: true },
   means: "The node that was asked about is cordoned: pods run on there, and no new ones start.",
@@ -95,7 +95,7 @@ const cordoned: Cause = {
       })),
 };
 
-/** Mostly meant so, and yet what somebody must know who asks why it does not answer. */
+/** Usually intended, but a person who asks why the workload does not answer needs to know. */
 const atZero: Cause = {
   ...{ slug: "scaled-to-zero", layer: "workload", isRisk: true },
   means: "The workload that was asked about, or that the service is for, is scaled to 0: no pods run.",

@@ -1,4 +1,4 @@
-// Releases that do not arrive.
+// Finds rollouts that are late or paused, and DaemonSet pods on the wrong nodes.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";

@@ -1,4 +1,4 @@
-// Services that lead to a port on which nobody listens.
+// Finds services whose target port no container declares.
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { podsBehind, portsIn } from "../behind.ts";
 import type { Cause } from "../cause.ts";
@@ -47,7 +47,7 @@ const otherPort: Cause = {
       const [pod] = podsBehind(world, service);
       const declared = pod === undefined ? [] : portsIn(pod).map((port) => numberAt(port, 0, "containerPort"));
       const wanted = listAt(service, "spec", "ports").map((port) => at(port, "targetPort") ?? at(port, "port"));
-      // One port that fits tells that ports are declared, and that others may not be.
+      // One matching port is enough: the other ports may just be undeclared.
       const isOther = wanted.every((port) => typeof port === "number" && !declared.includes(port));
       if (pod === undefined || declared.length === 0 || wanted.length === 0 || !isOther) return [];
       return [

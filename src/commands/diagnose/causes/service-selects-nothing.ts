@@ -1,4 +1,4 @@
-// A service that looks for labels that no pod has. Without a selector, or for a workload scaled to 0, it is well.
+// Finds services whose selector matches no pod. One without a selector, or for a workload scaled to 0, is healthy.
 import { mapAt, numberAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { endpointsChangedAt, endpointsOf, workloadsIn } from "../behind.ts";
@@ -64,7 +64,10 @@ export const serviceSelectsNothing: Cause = {
     }),
 };
 
-/** The workload that a service is for, though it does not match: an earlier release did, or it has the name, or other labels match. */
+/**
+ * Guesses the workload that a service is meant for: an earlier release matched, the name is the same, or other labels
+ * match.
+ */
 function meantBy(world: World, service: KubeObject, workloads: readonly KubeObject[]) {
   const found = workloads.map((workload) => {
     const sets = world.all("ReplicaSet").filter((set) => world.controller(set) === workload);

@@ -1,4 +1,4 @@
-// Services that nobody reaches, though they are right.
+// Finds correctly configured services that are unreachable: no pod is ready, or there is no load balancer.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { hasReadyEndpoint, podsBehind } from "../behind.ts";
 import type { Cause } from "../cause.ts";

@@ -1,4 +1,4 @@
-// A program that ends because it can't read a file of its settings.
+// Finds programs that exit because they can't parse a file from a ConfigMap or Secret.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, countOf, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
@@ -11,7 +11,7 @@ import { releaseBehind } from "../release.ts";
 import type { World } from "../world.ts";
 import { isCrash } from "./crashes.ts";
 
-/** What parsers say. A file that is only named beside a refused connection is innocent. */
+/** Parser errors. A file that is only named next to a connection error is not the cause. */
 const unreadable =
   /pars(?:e|ing)|syntax|unmarshal|decod|unexpected|did not find|mapping values|\bline:? \d+|:\d+(?::\d+)?(?:\D|$)|unknown (?:directive|field|key|option|section)|(?:invalid|malformed) (?:config|json|yaml|toml|value|character)/i;
 const elsewhere = /dial |connect|timed? ?out|refused|no such host/i;
@@ -56,7 +56,7 @@ function signOf(world: World, pod: KubeObject) {
   return null;
 }
 
-/** The mounted file that a text names, and what it comes from. */
+/** Returns the mounted file that a text names, and its ConfigMap or Secret. */
 function fileIn(pod: KubeObject, { spec }: Container, text: string): { object: Named; file: string } | null {
   for (const mount of listAt(spec, "volumeMounts")) {
     const [path, name] = [textAt(mount, "mountPath").replace(/\/$/, ""), textAt(mount, "name")];

@@ -1,4 +1,4 @@
-// The effect of most causes, and what is told where none is found.
+// Finds workloads with too few ready pods: the effect of most causes, and the fallback if none is found.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import { isWanted, troubledSince } from "../among-pods.ts";
@@ -10,7 +10,7 @@ import { earliest, momentAt } from "../times.ts";
 /** Every pod needs a while to start. */
 const startingMs = 2 * 60_000;
 
-/** What waits for a node has not started. */
+/** A pod that waits for a node has no start time. */
 const startOf = (pod: KubeObject): number | null =>
   momentAt(pod, "status", "startTime") ?? momentAt(pod, "metadata", "creationTimestamp");
 
@@ -27,7 +27,7 @@ export const shortOfPods: Cause = {
         const unready = world.pods(workload).filter((pod) => isWanted(pod) && !isReady(pod));
         if (state.desired === 0 || state.ready >= state.desired) return [];
         const late = unready.some((pod) => (startOf(pod) ?? 0) < world.at - startingMs);
-        // One pod more than there was, or one in place of another, while the others serve.
+        // A new or replacement pod is starting while the others serve.
         const isStarting = !late && state.ready > 0 && state.ready + unready.length >= state.desired;
         if (!late && (isStarting || !["stuck", "degraded"].includes(state.health))) return [];
         const since = earliest(unready.map((pod) => troubledSince(world, pod, []) ?? startOf(pod)));

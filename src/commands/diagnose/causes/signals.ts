@@ -1,4 +1,4 @@
-// What outside systems say: alerts and what people notice. Alone they tell of trouble, not of its cause.
+// Turns alerts and request metrics from outside systems into findings. They show a problem, not its cause.
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { keyOf, type Named } from "../named.ts";
@@ -33,7 +33,7 @@ function behind({ target, dependents }: World, object: Named): readonly Named[] 
   return dependents(target).some((one) => keyOf(one) === keyOf(object)) ? [target] : [];
 }
 
-/** What is said of the place as a whole is said of what was asked about. */
+/** A signal that names no object is attributed to the target. */
 const placeOf = ({ target }: World) => target ?? { kind: "Cluster", namespace: "", name: "" };
 
 export const signalCauses: readonly Cause[] = [

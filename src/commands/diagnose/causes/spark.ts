@@ -1,4 +1,4 @@
-// Spark applications that fail or do not start. src/diagnosis/spark/ tells which cause it is.
+// Defines the causes for Spark applications that fail or do not start; src/diagnosis/spark/ picks the one that fits.
 
 import { kept } from "../../../core/async/kept.ts";
 import { textAt } from "../../../core/json/json.ts";
@@ -19,7 +19,7 @@ const troubles = kept((world: World) =>
   }),
 );
 
-/** Its layer is before that of the general cause which sees the same pods, since it knows the way out for Spark. */
+/** Each layer comes before that of the general cause for the same pods, because these causes know the fix for Spark. */
 const sparkCause = (words: Omit<Cause, "find">): Cause => ({
   ...words,
   find: (world) =>

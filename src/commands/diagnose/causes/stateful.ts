@@ -1,4 +1,4 @@
-// StatefulSets start and update their pods one after another, and wait for each.
+// Finds StatefulSets that are blocked by one broken pod, or that lack their headless service.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isWanted } from "../among-pods.ts";
@@ -89,7 +89,7 @@ const missingService: Cause = {
       const name = textAt(set, "spec", "serviceName");
       const service = { ...nameOf(set), kind: "Service", name };
       const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
-      // Many run well without it: it matters where pods look for each other.
+      // Many StatefulSets run well without the service: it matters only if pods look each other up.
       if (name === "" || !world.isAbsent(service) || broken.length === 0) return [];
       const told = broken
         .flatMap((pod) => linesOf(world, pod))

@@ -1,4 +1,4 @@
-// Pods that should be gone and are not.
+// Finds pods that are stuck in Terminating.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, onWorkload } from "../among-pods.ts";

@@ -1,4 +1,5 @@
-// Containers that wait at their CPU limit. Many healthy ones do, so it is a cause only where something is slow with it.
+// Finds containers that are throttled at their CPU limit.
+// Many healthy ones are, so it counts as a cause only if something is slow at the same time.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Signalled } from "../../../core/ports/signals.ts";

@@ -1,4 +1,4 @@
-// Pods that no node takes: one cause for each thing that can stand in their way.
+// Finds pods that the scheduler can't place, with one cause for each barrier.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { cpuMillicores, quantity } from "../../../kubernetes/quantity.ts";
@@ -75,7 +75,10 @@ const whereOf = (excluded: number, all: number): string =>
         ? "the only node"
         : `all ${all} nodes`;
 
-/** What keeps the pod from nodes that it asks for; those of sick nodes and of the control plane only where there are no others. */
+/**
+ * Returns the taints that keep the pod from the nodes that it selects. Those of unhealthy nodes and of the control
+ * plane count only if there are no others.
+ */
 function taintsFor(world: World, pod: KubeObject) {
   const found = world
     .all("Node")
@@ -94,7 +97,7 @@ function tolerationsFor(obstacle: string, taints: ReturnType<typeof taintsFor>):
   return { paste: `tolerations:\n  - key: ${textAt(taint, "key")}\n${how}\n    effect: ${textAt(taint, "effect")}` };
 }
 
-/** What a pod asks for, and whether any node could ever give it. */
+/** Returns evidence of what the pod requests, and whether any node is large enough. */
 function requestOf(world: World, pod: KubeObject, resource: string): readonly Evidence[] {
   const amountIn = (text: string): number => (resource === "cpu" ? cpuMillicores(text) : (quantity(text) ?? 0));
   const asked = listAt(pod, "spec", "containers")

@@ -1,4 +1,4 @@
-// Nodes that are older than their control plane supports.
+// Finds nodes whose kubelet is older than the control plane supports.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";

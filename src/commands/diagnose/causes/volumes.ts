@@ -1,4 +1,4 @@
-// Volumes that are full, or wait to grow.
+// Finds volumes that are full, or whose resize is stuck.
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { amongPods, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";

@@ -1,4 +1,4 @@
-// An admission webhook that must be asked and does not answer: nothing that it watches can be created or changed.
+// Finds required admission webhooks that do not answer, which blocks every change that they check.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
@@ -74,7 +74,7 @@ function behind(world: World, named: Named): readonly Evidence[] {
   ];
 }
 
-/** The last resort, until the webhook is well. */
+/** Suggests `failurePolicy: Ignore`, as a last resort until the webhook works again. */
 function ignored(world: World, name: string): readonly Next[] {
   const kinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
   return kinds.flatMap(world.all).flatMap((configuration: KubeObject) =>

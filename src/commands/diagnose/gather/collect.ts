@@ -1,4 +1,4 @@
-// The facts about a target, as whoever asks may read them.
+// Collects the facts for a diagnosis from the cluster, with the requester's own rights.
 
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
@@ -20,15 +20,15 @@ import { aroundPods } from "./of-pods.ts";
 import { podsOf } from "./pods-of.ts";
 import { pointedTo } from "./pointed.ts";
 
-/** A person waits: what does not answer by then is named in the answer. */
+/** A person is waiting. The answer names every read that did not finish in time. */
 const objectMs = 3_000;
 const scopeMs = 5_000;
 
-/** Of a namespace or a cluster only so many workloads and pods that are unwell are looked at closely, the worst first. */
+/** In a namespace or cluster, only this many unhealthy workloads and pods are inspected, the worst first. */
 const mostWorkloads = 12;
 const mostPods = 10;
 
-/** All but what outside systems say, and what changed before. */
+/** The facts without signals from external systems and without recent changes. */
 export type Read = Omit<Facts, "signals" | "changes">;
 
 export function collect(cluster: Cluster, clock: Clock, target: Target): Promise<Read | Refusal> {
@@ -99,7 +99,7 @@ const noAnswer = (object: ObjectRef): Refusal =>
     `Try again: \`/ops diagnose ${fullName(object)}\``,
   );
 
-/** Of other kinds no cause is known, and “looks well” would be a guess. */
+/** No causes are known for other kinds, so “looks well” would be a guess. */
 const notChecked = (object: ObjectRef): Refusal =>
   refuse(
     "wrong-kind",
@@ -107,10 +107,10 @@ const notChecked = (object: ObjectRef): Refusal =>
     `See its state: \`/ops describe ${fullName(object)}\``,
   );
 
-/** The watch caches know of no trouble of these. */
+/** The watch caches do not track problems of these kinds. */
 const owning = ["Job", "CronJob", "PersistentVolumeClaim"] as const satisfies readonly FactKind[];
 
-/** By what is unwell in the watch caches: the cost grows with the trouble, not with the cluster. */
+/** Starts from what is unhealthy in the watch caches, so the cost grows with the problems, not with the cluster. */
 async function ofScope(cluster: Cluster, clock: Clock, scope: OverviewScope): Promise<Read | Refusal> {
   const now = clock.now();
   const gathering = new Gathering(cluster, clock, scopeMs);
@@ -197,7 +197,7 @@ async function eventsOf(gathering: Gathering, { kind, name }: ObjectRef): Promis
   await gathering.list({ kind: "Event", namespace: null, fieldSelector });
 }
 
-/** What controls the pods, up to the workload. */
+/** Reads the owners of the objects, up to the workload. */
 async function above(gathering: Gathering, objects: readonly KubeObject[]): Promise<void> {
   const owners = objects.flatMap((object) =>
     listAt(object, "metadata", "ownerReferences").map((one) => ({

@@ -1,4 +1,4 @@
-// The commands that a diagnosis offers, as they can be typed from anywhere.
+// Formats the commands that a diagnosis offers, with fully qualified targets.
 import type { Next } from "../finding.ts";
 import type { Named } from "../named.ts";
 

@@ -1,4 +1,5 @@
-// What the first look shows to be in the way is looked at in turn. Nothing of it is read where all is well.
+// Gathers what may block pending pods, claims and CronJobs, and the leases of silent nodes.
+// It reads nothing if everything is healthy.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isAwaited, waitingInit } from "../awaited.ts";
@@ -24,7 +25,7 @@ export async function followUp(gathering: Gathering, now: number): Promise<void>
       .slice(0, most)
       .map((namespace) => gathering.list({ kind: "Event", namespace, fieldSelector: "reason=Preempted" })),
     ...claims.slice(0, most).map((claim) => storageClassOf(gathering, claim)),
-    // What waits, or is left out on purpose, is told by normal events.
+    // Normal events report what is waiting or was skipped on purpose.
     ...[...claims.slice(0, most), ...crons.slice(0, most)].map((one) => eventsAbout(gathering, one)),
   ]);
   const silent = gathering.all("Node").filter((node) => {
@@ -35,7 +36,7 @@ export async function followUp(gathering: Gathering, now: number): Promise<void>
   await Promise.all(leases.map((lease) => gathering.read({ ...lease, kind: "Lease" })));
 }
 
-/** What pods wait for in an init container may be a Job that gave up. */
+/** Pods that wait in an init container may be waiting for a Job that failed. */
 async function awaited(gathering: Gathering, now: number): Promise<void> {
   const pods = gathering.all("Pod").filter((pod) => waitingInit(pod) !== undefined);
   const namespaces = [...new Set(pods.map((pod) => nameOf(pod).namespace))].slice(0, most);

@@ -1,4 +1,4 @@
-// Reads objects for a diagnosis, all at once and within a time; what does not come is said, never waited for.
+// Reads the objects for a diagnosis in parallel under one deadline, and records the reads that failed or were late.
 import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Cluster, KubeTable } from "../../../core/ports/clusters.ts";
@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Certificate, Facts, HelmRelease, LogEnd, Neighbour } from "../facts.ts";
 import { identityOf, keyOf, type Named, nameOf } from "../named.ts";
 
-/** The kinds that facts are made of, and where the server has them. */
+/** The kinds that a diagnosis reads, with their API versions. */
 const apiVersions = {
   Pod: "v1",
   Node: "v1",
@@ -44,10 +44,10 @@ const apiVersions = {
 export type FactKind = keyof typeof apiVersions;
 export const isFactKind = (kind: string): kind is FactKind => Object.hasOwn(apiVersions, kind);
 
-/** What clusters serve whose operator was not upgraded for a while. */
+/** Older API versions, for clusters whose operator was not upgraded for a while. */
 const earlier: Partial<Readonly<Record<FactKind, string>>> = { ExternalSecret: "external-secrets.io/v1beta1" };
 
-/** More of one kind than these are not read: a diagnosis is about what fails, and that is found by then. */
+/** At most this many objects of a kind are read. A diagnosis has found what fails by then. */
 const most = 500;
 
 export interface Wanted {
@@ -103,12 +103,12 @@ export class Gathering {
     return [...this.#certificates.values()];
   }
 
-  /** What was named, looked up, and is not there. */
+  /** Objects that were referenced and looked up, but do not exist. */
   get absent(): readonly Named[] {
     return [...this.#absent.values()];
   }
 
-  /** By what is known of the cluster: to ask for a kind that it lacks would read its discovery anew. */
+  /** Checks the cached discovery, because asking for a kind that the cluster lacks would refresh it. */
   async serves(kind: FactKind): Promise<boolean> {
     const kinds = await this.#inTime("", () => this.#cluster.kinds());
     return kinds?.some((one) => one.kind === kind) ?? false;
@@ -139,14 +139,14 @@ export class Gathering {
     return found.object;
   }
 
-  /** The read that all others follow from, within the same time. After a refusal nothing more is gathered. */
+  /** Awaits the first read, on which all others depend, under the same deadline. A refusal ends the gathering. */
   async first<T extends object>(ask: Promise<T | Refusal>, late: () => Refusal): Promise<T | Refusal> {
     const answer = await Promise.race([ask, this.#late]);
     if (answer === "late" || isRefusal(answer)) this.#over.abort();
     return answer === "late" ? late() : answer;
   }
 
-  /** An object of any kind, which is not yet a fact; null where it can't be read. */
+  /** Reads an object of any kind without adding it to the facts. Returns null if it can't be read. */
   async peek(apiVersion: string, { kind: word, namespace, name }: Named): Promise<KubeObject | null> {
     const found = await this.#inTime("", async () => {
       const kind = await this.#cluster.kindOfManifest(apiVersion, word);
@@ -158,7 +158,7 @@ export class Gathering {
     return found?.object ?? null;
   }
 
-  /** What the certificate in a Secret says to everybody. */
+  /** Reads the public fields of the certificate in a Secret. */
   async certificate(secret: Named): Promise<void> {
     const found = await this.#inTime("certificates", async () => {
       const kind = await this.#served("Secret");
@@ -170,7 +170,7 @@ export class Gathering {
     else if (found !== null) await this.read({ ...secret, kind: "Secret" });
   }
 
-  /** How the workloads of a namespace are, from the watch caches. */
+  /** Reads the health of a namespace's workloads from the watch caches. */
   async neighbours(namespace: string): Promise<void> {
     const seen = await this.#inTime("", async () => {
       const overview = await this.#cluster.lookOver({ kind: "namespace", namespace });
@@ -182,7 +182,7 @@ export class Gathering {
     }));
   }
 
-  /** Only names and columns, of what is large and none of our business; nothing where it may not be listed. */
+  /** Lists only names and table columns, for objects that are large or private. Empty if they may not be listed. */
   async rows({ kind, ...query }: Wanted): Promise<KubeTable["rows"]> {
     const found = await this.#inTime("", async () => {
       const known = await this.#served(kind);
@@ -191,7 +191,7 @@ export class Gathering {
     return found?.rows ?? [];
   }
 
-  /** The end of what a container said, before its last restart if it had one. */
+  /** Reads the end of a container's log; with `previous`, the log from before its last restart. */
   async log(pod: Named, container: string, previous: boolean, tailLines = 60): Promise<void> {
     const { namespace, name } = pod;
     const read = (earlier: boolean) =>
@@ -218,7 +218,7 @@ export class Gathering {
       ...about,
       objects: [...this.#objects.values()],
       absent: [...this.#absent.values()],
-      // Secrets were read beside them, and programs print what they are given.
+      // Hide the values of Secrets that were read too, because programs print what they are given.
       logs: this.#logs.map((one) => ({ ...one, text: this.#cluster.hide(one.text) })),
       certificates: this.certificates,
       helmReleases: this.helmReleases,
@@ -237,14 +237,14 @@ export class Gathering {
     return isRefusal(known) && before !== undefined ? await this.#cluster.kindOfManifest(before, kind) : known;
   }
 
-  /** null for what was refused or comes too late, which is then said, unless it has no name. */
+  /** Returns null for a refused or late read, and records it for the answer unless `what` is empty. */
   async #inTime<T extends object>(what: string, ask: () => Promise<T | Refusal>): Promise<T | null> {
     const answer = await Promise.race([ask(), this.#late]);
     if (what === "") return answer === "late" || isRefusal(answer) ? null : answer;
     if (answer === "late") this.#silent.add(what);
     else if (!isRefusal(answer)) return answer;
     else if (answer.code === "cluster-forbids") this.#forbidden.add(what);
-    // A log that is gone is no news, nor is a kind that the cluster does not have.
+    // A missing log, or a kind that the cluster lacks, is not worth reporting.
     else if (what !== "logs" && answer.code !== "no-such-kind") this.#silent.add(what);
     return null;
   }

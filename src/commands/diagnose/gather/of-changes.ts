@@ -1,4 +1,4 @@
-// What changed of late in the ConfigMaps and Secrets that the pods of a diagnosis use.
+// Finds recent changes to the ConfigMaps and Secrets that the diagnosed pods use.
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -7,10 +7,10 @@ import type { UsedChange } from "../facts.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import type { Read } from "./collect.ts";
 
-/** It is kept in memory: only what the person may list may have to be asked for. */
+/** The changes are in memory. Only the check of what the person may list can need a call. */
 const mostMs = 1_000;
 
-/** Nothing where that can't be known in time: a diagnosis stands without it. */
+/** Returns nothing if the answer is late, because a diagnosis works without it. */
 export async function usedChanges(
   cluster: Cluster,
   clock: Clock,

@@ -1,4 +1,5 @@
-// Custom resources in a namespace or a cluster. Listing every kind would take hundreds of calls, so warnings point to them.
+// Gathers failing custom resources in a namespace or cluster for a diagnosis.
+// Listing every kind would take hundreds of calls, so it reads those that warning events name.
 import { textAt } from "../../../core/json/json.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isCustomApi, isUnready } from "../custom.ts";

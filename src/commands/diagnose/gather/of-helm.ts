@@ -1,11 +1,11 @@
-// Releases of Helm that came to no good end, by the labels that Helm gives the Secrets it keeps them in.
+// Finds failed or stuck Helm releases for a diagnosis, from the labels of their release Secrets.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { releaseAnnotation } from "../causes/helm-release.ts";
 import { nameOf } from "../named.ts";
 import type { Gathering } from "./gathering.ts";
 
-/** Of a namespace with many, some are enough. */
+/** A few releases are enough in a namespace that has many. */
 const most = 3;
 
 export async function helmReleases(gathering: Gathering): Promise<void> {

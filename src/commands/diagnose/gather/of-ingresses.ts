@@ -1,4 +1,4 @@
-// What ingresses name: services, certificates, classes; and who makes what is missing.
+// Gathers the services, certificates and classes that ingresses name, and the resources that create their Secrets.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
@@ -6,7 +6,7 @@ import { type Named, nameOf } from "../named.ts";
 import { backendsOf, selects, templateLabels } from "../world.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
 
-/** Of a namespace with hundreds, some are enough. */
+/** A few ingresses are enough in a namespace that has hundreds. */
 const most = 10;
 
 export async function aroundIngresses(gathering: Gathering, target: Named | null, now: number): Promise<void> {
@@ -22,12 +22,12 @@ export async function aroundIngresses(gathering: Gathering, target: Named | null
   await makers(gathering, now);
 }
 
-/** Asked about a workload, only ingresses that lead to it matter. */
+/** When the target is a workload, only ingresses that lead to it matter. */
 function isAsked(gathering: Gathering, ingress: KubeObject, target: Named | null): boolean {
   if (target === null || target.kind === "Namespace" || target.kind === "Ingress") return true;
   const { namespace } = nameOf(ingress);
   const backends = backendsOf(ingress);
-  // It may be meant by a name that is nearly right.
+  // The ingress may mean the target but misspell its name.
   if (nearest(target.name, backends).length > 0) return true;
   const labels = [
     ...gathering.all("Pod").map(labelsOf),

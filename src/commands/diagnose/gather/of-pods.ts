@@ -1,4 +1,4 @@
-// What stands around pods that are not well: what they name, where they run, what they said.
+// Gathers the referenced objects, nodes and logs of unhealthy pods for a diagnosis.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf, isFailing } from "../containers.ts";
@@ -6,7 +6,7 @@ import { keyOf, nameOf } from "../named.ts";
 import { needsOf } from "../needs.ts";
 import type { Gathering } from "./gathering.ts";
 
-/** Pods of one workload fail alike: so many are looked at closely. */
+/** Pods of one workload fail alike, so only this many of them are inspected. */
 const closely = 3;
 const mostNodes = 10;
 

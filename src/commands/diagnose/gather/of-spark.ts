@@ -1,4 +1,4 @@
-// Spark applications in what was asked about, with the pods, events and driver logs of those that may be in trouble.
+// Gathers Spark applications for a diagnosis, with the pods, events and driver logs of those that may be failing.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { appLabel, driverOf, hasFailed, newestFirst, scheduleOf } from "../../../kubernetes/spark/application.ts";
@@ -9,7 +9,7 @@ import type { Gathering } from "./gathering.ts";
 import { aroundPods } from "./of-pods.ts";
 
 const mostRuns = 8;
-/** Spark's stack traces and its shutdown stand between the reason and the end. */
+/** Stack traces and shutdown messages come between the cause and the end of Spark's log. */
 const logLines = 400;
 
 export async function aroundSpark(gathering: Gathering, target: Named | null, now: number): Promise<void> {

@@ -1,4 +1,4 @@
-// The pods that tell whether an object is well: a workload's own, those behind a service or an ingress, on a node, or that use a setting.
+// Finds the pods that show whether a workload, service, ingress, node, ConfigMap, Secret or claim is healthy.
 import { at, isJsonObject, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
@@ -7,7 +7,7 @@ import { type NeededKind, needsOf } from "../needs.ts";
 import { backendsOf } from "../world.ts";
 import type { Gathering } from "./gathering.ts";
 
-/** With the ReplicaSets between; a pod is its own. */
+/** Also gathers the ReplicaSets in between. For a pod, returns the pod itself. */
 export async function podsOf(gathering: Gathering, live: KubeObject): Promise<readonly KubeObject[]> {
   const [kind, name] = [textAt(live, "kind"), textAt(live, "metadata", "name")];
   if (kind === "Pod") return [live];
@@ -41,7 +41,7 @@ async function podsBehind(gathering: Gathering, ingress: KubeObject): Promise<re
 
 const needed: readonly string[] = ["ConfigMap", "Secret", "PersistentVolumeClaim"] satisfies readonly NeededKind[];
 
-/** Whether such an object is well, only the pods that use it show. */
+/** Only the pods that use such an object show whether it is healthy. */
 async function podsThatNeed(gathering: Gathering, named: Named): Promise<readonly KubeObject[]> {
   const pods = await gathering.list({ kind: "Pod", namespace: named.namespace });
   return pods.filter((pod) => needsOf(pod).some((one) => keyOf(one) === keyOf(named)));

@@ -1,4 +1,4 @@
-// What the facts point to is read only then: most diagnoses need none of it.
+// Gathers further objects, such as webhooks and DNS pods, only when the facts of a diagnosis point to them.
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
@@ -52,7 +52,7 @@ async function webhooks(gathering: Gathering, told: readonly string[]): Promise<
   ]);
 }
 
-/** An autoscaler without metrics and a namespace that can't end both need APIs of other servers. */
+/** An autoscaler without metrics and a namespace stuck in deletion both depend on aggregated APIs. */
 async function addedApis(gathering: Gathering): Promise<void> {
   const isBlind = gathering
     .all("HorizontalPodAutoscaler")
@@ -73,13 +73,13 @@ async function headless(gathering: Gathering): Promise<void> {
   await Promise.all(services.filter((one) => one.name !== "" && !gathering.has(one)).map((one) => gathering.read(one)));
 }
 
-/** Who drains a node waits for budgets in any namespace. */
+/** A drain of a node waits for disruption budgets in any namespace. */
 async function budgets(gathering: Gathering, target: Named | null): Promise<void> {
   const isCordoned = gathering.all("Node").some((node) => at(node, "spec", "unschedulable") === true);
   if (target?.kind === "Node" && isCordoned) await gathering.list({ kind: "PodDisruptionBudget", namespace: null });
 }
 
-/** For whom a service without pods is meant; the workload that was asked about is known already. */
+/** Reads the workloads that a service without pods may be meant for. A workload that is the target is known already. */
 async function forWhom(gathering: Gathering, target: Named | null): Promise<void> {
   if (target !== null && !["Service", "Ingress", "Namespace"].includes(target.kind)) return;
   const empty = gathering.all("EndpointSlice").filter((slice) => listAt(slice, "endpoints").length === 0);

@@ -1,4 +1,4 @@
-// A diagnosis for a phone at night: what and since when, the causes with their way out, then what is well.
+// Renders a diagnosis for a phone: what fails and since when, the causes with their fixes, then what is healthy.
 
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
@@ -13,11 +13,11 @@ import { checksOf, checksTitle } from "./tell-apart.ts";
 
 interface Told {
   readonly cluster: string;
-  /** With all evidence and its weights. */
+  /** Shows all evidence, with its weights. */
   readonly isWhole: boolean;
 }
 
-/** Nobody reads on beyond these at night. */
+/** How many causes are shown. Nobody reads more at night. */
 const shown = 3;
 
 export function render(diagnosis: Diagnosis, told: Told): Message {
@@ -147,7 +147,7 @@ function others(diagnosis: Diagnosis, { isWhole, cluster }: Told): readonly Part
   ];
 }
 
-/** What people ask about; the rest was read to explain it. */
+/** The kinds that people ask about. Other kinds are read only to explain these. */
 const countedKinds: readonly (readonly [string, readonly string[]])[] = [
   ["workload", ["Deployment", "Rollout", "StatefulSet", "DaemonSet", "Job", "CronJob"]],
   ["Spark application", ["SparkApplication", "ScheduledSparkApplication"]],
@@ -168,7 +168,7 @@ function lookedAt({ lookedAt: counts, target }: Diagnosis): string {
   return words.length === 0 ? "what runs there, which is nothing" : words.join(", ");
 }
 
-/** Asked about a namespace or a cluster, people want to know which part; null where it is the target, or many. */
+/** For a namespace or cluster, names the part that fails. Null if that is the target itself, or several parts. */
 function failingOf({ target, causes }: Diagnosis): string | null {
   if (target !== null && target.kind !== "Namespace" && target.kind !== "Node") return null;
   const isTarget = (named: Named) => target !== null && keyOf(named) === keyOf(target);

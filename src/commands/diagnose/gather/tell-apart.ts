@@ -1,11 +1,11 @@
-// What would decide an unsure verdict: for each possible cause a question, and a command that only reads and answers it.
+// Suggests a question and a read-only command for each possible cause of an unsure diagnosis.
 import type { Diagnosis } from "../diagnose.ts";
 import type { Named } from "../named.ts";
 import type { Ranked } from "../rank.ts";
 import { commandOf, typed } from "./command.ts";
 
 export interface Check {
-  /** Of the cause in the list, from 1. */
+  /** The position of the cause in the list, from 1. */
   readonly number: number;
   /** A yes speaks for the cause. */
   readonly question: string;
@@ -25,7 +25,7 @@ const questions: Readonly<Record<string, (name: string) => string>> = {
 
 const withLogs = ["Deployment", "StatefulSet", "DaemonSet", "Job", "Pod"];
 
-/** No two are the same command: that would tell nothing apart. */
+/** Each check has a different command, because the same one would not tell two causes apart. */
 export function checksOf({ state, causes }: Diagnosis, cluster: string): readonly Check[] {
   if (state !== "unsure") return [];
   const checks: Check[] = [];

@@ -1,4 +1,4 @@
-// Whom a policy rule denies `logs`, a diagnosis does not show them either.
+// Keeps logs out of a diagnosis when a policy rule denies the person `logs`.
 
 import type { Person } from "../../../core/person.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
@@ -6,7 +6,7 @@ import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 
-/** The same clusters, without logs where a rule denies them for any of the target. */
+/** Returns the same clusters, but without logs if a rule denies them for any part of the target. */
 export async function asPolicyLets(
   { clusters, policy }: Pick<Ports, "clusters" | "policy">,
   target: Target,
@@ -14,7 +14,7 @@ export async function asPolicyLets(
 ): Promise<Clusters> {
   const question = await policy.suppose({ verb: "logs", target, args: {}, gains: null }, person);
   const decision = isRefusal(question) ? question : await policy.decide(question);
-  // Whom no rule lets use `logs` by name was let use `diagnose` by one that knows what it shows.
+  // Having no rule for `logs` is no denial: the rule that allowed `diagnose` accepts what it shows.
   if (!isRefusal(decision) && (decision.kind !== "deny" || decision.code === "no-rule")) return clusters;
   const denied = refuse("cluster-forbids", "A policy rule denies logs.", "To see which: `/ops can-i logs`");
   return {

@@ -1,4 +1,4 @@
-// How the pods of a Spark run ended, also those that are gone.
+// Reads the exit status of a Spark run's pods, including pods that are already deleted.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { type Exit, exitIn } from "../../../kubernetes/spark/application.ts";

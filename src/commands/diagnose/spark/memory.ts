@@ -1,4 +1,5 @@
-// Who ran out of which memory. More heap does not help a pod that the kernel killed, and more overhead does not help a full heap.
+// Detects whether a Spark driver or executor ran out of heap or of overhead memory.
+// More heap does not help a pod that the kernel killed, and more overhead does not help a full heap.
 import { adviceFor, memoryFormula, type Short } from "../../../kubernetes/spark/advice.ts";
 import { hasFailed, type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../../kubernetes/spark/memory.ts";

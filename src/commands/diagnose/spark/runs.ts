@@ -1,4 +1,4 @@
-// Which Spark runs matter, and what is known of one.
+// Selects the Spark runs that are worth diagnosing, and collects the pods, log and exits of one.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import {
@@ -26,14 +26,14 @@ export interface Run {
   readonly app: KubeObject;
   readonly driver: KubeObject | undefined;
   readonly pods: readonly KubeObject[];
-  /** The end of the driver's. */
+  /** The end of the driver's log. */
   readonly log: string;
   readonly exit: Exit | null;
-  /** Of the executors that failed in this run. Events of earlier runs name other pods. */
+  /** The exits of the executors that failed in this run. Events of earlier runs name other pods. */
   readonly exits: readonly Exit[];
 }
 
-/** The newest first. An application is its own only run. */
+/** Returns a schedule's runs, newest first. For an application, returns the application. */
 export function runsOf(world: Pick<World, "all">, object: KubeObject): readonly KubeObject[] {
   if (!isSchedule(object)) return [object];
   const { namespace, name } = nameOf(object);
@@ -46,7 +46,10 @@ export function runsOf(world: Pick<World, "all">, object: KubeObject): readonly 
 export const isUnsettled = (app: KubeObject): boolean =>
   !["COMPLETED", "SUCCEEDING"].includes(stateOf(app)) && (hasEnded(app) || !isSuspended(app));
 
-/** Not what completed, is suspended, failed days ago, or has a later run of its schedule. Whoever asks about it wants to know. */
+/**
+ * False for a run that completed, is suspended, failed days ago or has a later run of its schedule. A failed run that
+ * is the target always counts.
+ */
 export function matters(world: World, app: KubeObject): boolean {
   if (!isUnsettled(app)) return false;
   if (!hasEnded(app) || (world.target !== null && keyOf(world.target) === keyOf(nameOf(app)))) return true;

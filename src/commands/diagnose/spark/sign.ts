@@ -1,4 +1,4 @@
-// The trouble of a Spark run, and the ways out that several kinds of it share.
+// The type for a Spark run's problem, and a builder for next steps that run a `spark` command.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Short } from "../../../kubernetes/spark/advice.ts";
 import type { Role } from "../../../kubernetes/spark/application.ts";
@@ -7,7 +7,7 @@ import { nameOf } from "../named.ts";
 
 export interface Trouble extends Pick<Finding, "says" | "evidence" | "next"> {
   readonly slug: string;
-  /** That show it. */
+  /** The pods that show the problem. */
   readonly pods: readonly KubeObject[];
   readonly short?: { readonly role: Role; readonly part: Short };
 }

@@ -1,4 +1,4 @@
-// Why a Spark run fails or does not start: one reason for each run, the most telling first.
+// Finds the one reason why a Spark run fails or does not start, trying the most specific first.
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -37,7 +37,7 @@ const runningOf = (app: KubeObject): number => executorsOf(app).filter(({ state 
 const whoOf = ({ driver }: Run, pods: readonly KubeObject[]): string =>
   pods.some((pod) => pod === driver) ? "driver" : "executors";
 
-/** With as many executors as there was room for; else it gives back what it holds. */
+/** Suggests a re-run with as many executors as are running, or suspending the run if none is. */
 function withinRoom(app: KubeObject): Next {
   const count = runningOf(app);
   return count === 0
@@ -69,7 +69,7 @@ const quotaWords = /exceeded quota: ([\w.-]+), requested: \S+ used: \S+ limited:
 function quota({ app, log, pods }: Run): Trouble | null {
   const { least, most } = sizeOf(runSpecOf(app)).executors;
   const ofDriver = hasFailed(app) ? quotaWords.exec(errorOf(app)) : null;
-  // The driver goes on with the executors that it has, and only its log tells.
+  // The driver continues with the executors that it has, and only its log shows the refusal.
   const isShort = stateOf(app) === "RUNNING" && runningOf(app) < (most ?? Math.max(least, runningOf(app) + 1));
   const [said, name] = ofDriver ?? (isShort ? quotaWords.exec(log) : null) ?? [];
   if (said === undefined) return null;

@@ -1,4 +1,4 @@
-// What a freeze is about, from the words that were typed: places first, then kinds and verbs.
+// Parses and validates the scope of a freeze: its environments, clusters, namespaces, kinds and verbs.
 
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Catalogue } from "../../../core/ports/requests.ts";
@@ -18,7 +18,7 @@ interface Place {
   readonly namespace: string | null;
 }
 
-/** Kinds are written as the clusters know them, so that a freeze of `deploy` is one of `deployment.apps`. */
+/** Normalises kinds to the clusters' names, so that a freeze of `deploy` covers `deployment.apps`. */
 export async function readScope(
   clusters: Clusters,
   catalogue: Catalogue,
@@ -70,7 +70,7 @@ async function noSuchPlace(clusters: Clusters, wide: string): Promise<Refusal> {
   return refuse("no-such-cluster", message, hint);
 }
 
-/** Those whose clusters have a namespace of that name. */
+/** Returns the environments whose clusters have a namespace of that name. */
 async function environmentsWith(clusters: Clusters, namespace: string): Promise<readonly string[]> {
   const found = new Set<string>();
   for (const { name, environment } of clusters.all()) {
@@ -80,7 +80,10 @@ async function environmentsWith(clusters: Clusters, namespace: string): Promise<
   return [...found];
 }
 
-/** A mistyped namespace would freeze nothing. Where a cluster does not answer, what was typed is taken: it may be the reason. */
+/**
+ * Refuses a mistyped namespace, which would freeze nothing. If a cluster does not answer, the name is accepted: the
+ * outage may be the reason for the freeze.
+ */
 async function noSuchNamespace(clusters: Clusters, place: Place): Promise<Refusal | null> {
   const { namespace } = place;
   if (namespace === null || namespace.includes("*")) return null;
@@ -102,7 +105,10 @@ async function noSuchNamespace(clusters: Clusters, place: Place): Promise<Refusa
   );
 }
 
-/** One freeze is one shape: its places share their namespaces, so that no place is frozen that nobody typed. */
+/**
+ * A freeze applies all its namespaces to all its environments or clusters. Refuses if that would freeze more than was
+ * typed.
+ */
 function joined(places: readonly Place[]): Pick<FreezeScope, "environments" | "clusters" | "namespaces"> | Refusal {
   const unique = (words: readonly (string | null)[]) => [...new Set(words.filter((word) => word !== null))];
   const environments = unique(places.map((place) => place.environment));

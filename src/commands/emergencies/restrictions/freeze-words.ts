@@ -1,4 +1,4 @@
-// When a freeze ends and what it is about, from how people say it: “production for 2h”, “--until 18:00”.
+// Normalises the arguments of `freeze`, such as “production for 2h” or “--until 18:00”.
 
 import { isRefusal, mendedBy, type Refusal, refuse } from "../../../core/refusal.ts";
 import { momentOf, zonedAt } from "../../../core/time/zone.ts";
@@ -6,15 +6,15 @@ import type { Said } from "../../../core/verbs/action.ts";
 import type { Typed } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
 
-/** Nobody says when at 03:00: long enough to think, short enough not to be forgotten. */
+/** The default duration: long enough to think, short enough not to be forgotten. */
 const usuallyMs = 4 * 3_600_000;
-/** What lasts longer belongs into the policy, where it is countersigned. */
+/** A longer freeze belongs in the policy, where it is approved. */
 const longestMs = 31 * 86_400_000;
 
-/** The end as a moment, whoever reads it when: the words `for 2h` and the asker's clock are gone afterwards. */
+/** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
 export function settleFreeze(typed: Typed, said: Said): Typed | Refusal {
   if (said.namespace !== null || said.cluster !== null) return placeAsFlag(typed, said);
-  // Refused for that, with an example that an end of ours would spoil.
+  // A missing scope is refused later, with an example that a default end would spoil.
   if (typed.scope === undefined && typed.until === undefined) return typed;
   const words = (typed.scope ?? "")
     .split(" ")
@@ -46,7 +46,7 @@ function placeAsFlag({ scope = "" }: Typed, { cluster, namespace }: Said): Refus
   );
 }
 
-/** Rules are about the words as they are stored: `All`, `*` and `everything` are said one way, and said first. */
+/** Policy rules match the stored arguments, so `All`, `*` and `everything` get one spelling, and are stored first. */
 function oneWord(word: string): string {
   return word.replace(/^(everything|all|\*)(?=$|[/:])/i, "everything");
 }
@@ -57,7 +57,7 @@ function scopeOf(places: readonly string[]): { readonly scope?: string } {
   return scope === "" ? {} : { scope };
 }
 
-/** Its window is looked up by whoever plans it, from the calendar as it is then. */
+/** The window is looked up at planning time, from the calendar as it is then. */
 function onCalendar(typed: Typed, duration: string | null): Typed | Refusal {
   if (duration === null && typed.until === undefined) return typed;
   const refusal = refuse(
@@ -68,7 +68,7 @@ function onCalendar(typed: Typed, duration: string | null): Typed | Refusal {
   return mendedBy([{ calendar: null }, { scope: typed.scope ?? null, until: null }], refusal);
 }
 
-/** null where a freeze may last until then. */
+/** Returns a refusal if the calendar window starts too far ahead, has ended or is too long, or null. */
 export function wrongWindow({ from, until }: { from: number; until: number }, now: number): Refusal | null {
   if (from - now <= longestMs) return wrongEnd(until, Math.max(now, from));
   return refuse(
@@ -99,7 +99,7 @@ const clockTime = /^([01]?\d|2[0-3]):([0-5]\d)$/;
 const localMoment = /^(\d{4})-(\d{2})-(\d{2})(?:T([01]\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?)?$/;
 const exactMoment = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?(?:Z|[+-]\d{2}:\d{2})$/;
 
-/** `18:00` is the next time that the asker's clock shows it; a moment without an offset is of the asker's clock. */
+/** `18:00` means the next such time in the requester's zone. A date without an offset is in that zone too. */
 function untilMoment(text: string, { now, zone }: Said): number | Refusal {
   if (exactMoment.test(text)) {
     const moment = Date.parse(text);

@@ -1,11 +1,13 @@
-// What `halt` and `unhalt` share: the word `agents`, and which halts hold.
+// Defines the `agents` parameter of `halt` and `unhalt`, and reads which halts are active.
 
 import type { Ports } from "../../../core/ports/index.ts";
 import type { Halt } from "../../../core/records/halt.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { optionalWordOf, type Param } from "../../../core/verbs/params.ts";
 
-/** Only as the one word before `because`: whoever types `halt agents are looping` may mean everything. */
+/**
+ * Matches only as the single word before `because`: a person who types `halt agents are looping` may mean everything.
+ */
 export function onlyAgents(summary: string): Param<"agents" | undefined> {
   const read = (text: string) =>
     /^agents?$/i.test(text) ? "agents" : refuse("bad-argument", `“${text}” is not “agents”.`, "Leave it out.");

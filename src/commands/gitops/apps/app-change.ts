@@ -1,4 +1,4 @@
-// What the verbs that change an app share: its parameter, the rights, the call and the suspension.
+// Shared code of the verbs that change a GitOps app: the parameter, RBAC rules, patch and suspension.
 
 import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
@@ -45,7 +45,7 @@ export interface App extends Live {
   /** The ApplicationSet that generates it, if the person can read that. */
   readonly generator: Live | null;
   readonly children: Children;
-  /** Of a Flux app, whose repository and branch stand in another object. */
+  /** The source of a Flux app, whose repository and branch are in another object. Null for Argo CD. */
   readonly source: string | null;
 }
 
@@ -76,7 +76,7 @@ const argoSyncFields = [
   "syncPolicy.managedNamespaceMetadata",
 ].map((field) => `spec.${field}`);
 
-/** The approval holds for what the app deploys and where, as that was at the request. */
+/** Binds the approval to what the app deploys and where, as of the time of the request. */
 export function boundToSource(
   change: ObjectChange,
   { object, source }: App,
@@ -89,7 +89,7 @@ export function boundToSource(
 export const fieldPatch = (path: readonly string[], value: Json): JsonObject =>
   mapAt(path.reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
 
-/** `apply` can make the same change to an app, so its rules hold too. */
+/** `apply` can make the same change to an app, so its policy rules apply too. */
 export const asApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { cluster: ref.cluster } });
 
 export const appSpoken = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;

@@ -1,4 +1,4 @@
-// What the history of an Argo CD application says about the revision that a sync goes to.
+// Checks the target revision of a sync against the history of the Argo CD application.
 
 import { badRevisionRisks } from "../../../changes/drafts/bad-revision.ts";
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
@@ -11,7 +11,7 @@ import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gito
 import type { App } from "./app-change.ts";
 import { syncedRevisions } from "./argo-sync.ts";
 
-/** Of a request that waited: somebody has synced to its revision since it was requested. */
+/** Refuses a request that waited if somebody synced the app to its revision in the meantime. */
 export function whySyncedSince({ object, ref }: App, to: string | undefined, asking: Asking): Refusal | null {
   const last = listAt(object, "status", "history").at(-1);
   // Argo CD keeps whole seconds.
@@ -19,7 +19,7 @@ export function whySyncedSince({ object, ref }: App, to: string | undefined, ask
   const [revision, isSettled] = [textAt(last, "revision"), object.operation === undefined];
   if (asking.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
     return null;
-  // It would leave that revision again, unless this request suspends it.
+  // An app with automatic sync would leave that revision again, unless this request suspends it.
   if (syncsByItself(object)) return null;
   const says = `${appTitle(object)} was synced to ${shortRevision(revision)} after this was requested.`;
   return refuse("already-done", says, `Its state: \`/ops apps ${fullName(ref)}\``);
@@ -41,7 +41,7 @@ export function withBadRevision(
 const isMeant = (revision: string, typed: string): boolean =>
   revision === typed || (/^[0-9a-f]{7,}$/.test(typed) && revision.startsWith(typed));
 
-/** The sync after its last one went to a revision that was deployed before its first one. */
+/** A revision was rolled back if the sync after its last one went to a revision deployed before its first one. */
 function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]): string | null {
   const synced = syncedRevisions(app);
   const revision = synced.find((one) => isMeant(one, wanted));

@@ -1,4 +1,5 @@
-// The sync of an Argo CD application. A patch skips the checks of Argo CD's own server, so they are repeated here.
+// Plans the sync of an Argo CD application.
+// A patch skips the checks of Argo CD's own server, so they are repeated here.
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
@@ -128,7 +129,7 @@ function comparedRevisions({ object, ref }: App): readonly string[] | Refusal {
   );
 }
 
-/** A branch or a tag could move after the approval. */
+/** Accepts only a commit or an exact chart version, because a branch or a tag could move after the approval. */
 function chosenRevision({ object, ref }: App, typed: string): readonly string[] | Refusal {
   const name = fullName(ref);
   if (hasSeveralSources(object))

@@ -1,4 +1,4 @@
-// Reads the apps that an app deploys, to any depth, with the person's own rights.
+// Reads the child apps that a GitOps app deploys, to any depth, with the person's own rights.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import type { JsonObject } from "../../../core/json/json.ts";

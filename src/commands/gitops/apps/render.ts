@@ -1,4 +1,4 @@
-// Apps as people read them: a list with the worst first, and the facts of one.
+// Renders GitOps apps: a list with the worst first, or the details of one app.
 
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type AppRow, appStates } from "../../../core/kube/app.ts";

@@ -1,4 +1,4 @@
-// Reads the sync windows that hold for an Argo CD application.
+// Reads the sync windows that apply to an Argo CD application.
 import { textAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// Tells whether a revision of a Helm release failed or was rolled back.
+// Finds out whether a revision of a Helm release failed or was rolled back.
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { PastChanges } from "../../../core/ports/past-changes.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -11,7 +11,7 @@ interface Release {
 /** Each step reads a stored revision, which may unpack to 16 MB. */
 const maxSteps = 3;
 
-/** Follows the revision in a sentence, or is null. */
+/** Returns a phrase that follows "Revision N" in a sentence, or null for a good revision. */
 export async function problemOf(found: Release, head: RevisionHead, past: PastChanges): Promise<string | null> {
   if (head.status === "failed") return "failed";
   const next = found.history.find(({ revision }) => revision === head.revision + 1);

@@ -1,4 +1,4 @@
-// What Helm would do to each object of a release, judged by the live objects.
+// Previews what Helm would do to each object of a release, by comparing with the live objects.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
@@ -11,7 +11,7 @@ import type { FoundRelease } from "./release.ts";
 
 export interface Touched {
   readonly change: PreviewedChange;
-  /** Rules about labels that somebody added by hand hold, too. */
+  /** The live object's labels, so that rules on labels added by hand apply too. */
   readonly liveLabels: Readonly<Record<string, string>> | null;
 }
 

@@ -1,4 +1,4 @@
-// Why the bot leaves a release alone: somebody is changing it, or Flux owns it.
+// Refuses changes to a Helm release that has an operation pending or that Flux owns.
 
 import { labelsOf } from "../../../core/kube/kube.ts";
 import type { ReleaseContent, RevisionHead } from "../../../core/ports/helm.ts";

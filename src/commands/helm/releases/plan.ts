@@ -1,4 +1,4 @@
-// Plans one run of Helm: what it touches, whether the person may, and how the result is read back.
+// Plans one Helm run: the objects it touches, the rights it needs and the goals that verify it.
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { rolloutOf } from "../../../changes/drafts/rollout.ts";
@@ -117,7 +117,7 @@ function releaseChange(
   };
 }
 
-/** Helm would find out halfway, and leave a failed release. */
+/** Checks all rights in advance. Helm would find a missing one halfway, and leave a failed release. */
 async function lackingRight(
   { cluster }: FoundRelease,
   {

@@ -1,4 +1,4 @@
-// What the verbs that read releases share: the policy's word on Secrets, and text that may be long.
+// Shared code of the Helm read verbs: policy checks on release Secrets, and long text as a file.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { type Message, message, type Part } from "../../../core/messages/message.ts";
@@ -41,7 +41,7 @@ async function namespaceOf(ports: ReadPorts, args: ReleaseArgs): Promise<string 
   );
 }
 
-/** A release is read from Secrets, so rules about Secrets hold. */
+/** A release is read from Secrets, so policy rules on Secrets apply. */
 export async function looksAtRelease(ports: ReadPorts, args: ReleaseArgs): Promise<readonly Target[] | Refusal> {
   const cluster = clusterFor(ports.clusters, args.cluster);
   if (isRefusal(cluster)) return cluster;

@@ -1,4 +1,4 @@
-// Finds the release that a command names, and its revisions.
+// Finds the Helm release that a command names, and its revisions.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -9,7 +9,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/place.ts";
 
-/** Both go into a label selector, a path and Helm's arguments. */
+/** Release and namespace names go into a label selector, a path and Helm's arguments. */
 const readName = (text: string): string | Refusal =>
   /^[a-z0-9](?:[a-z0-9.-]{0,61}[a-z0-9])?$/.test(text)
     ? text
@@ -37,9 +37,9 @@ export interface FoundRelease {
   readonly helm: Helm;
   readonly newest: RevisionHead;
   readonly history: readonly RevisionHead[];
-  /** For commands. */
+  /** The arguments that name the release in a command. */
   readonly words: string;
-  /** For sentences. */
+  /** The release's name for use in a sentence. */
   readonly title: string;
 }
 

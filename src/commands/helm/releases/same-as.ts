@@ -1,4 +1,4 @@
-// The verbs whose rules also hold for a change of a release, so that Helm is no easier way to the same result.
+// Maps a Helm change to the equivalent verbs, such as `scale`, so that Helm can't bypass their policy rules.
 
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Reads `--set a.b=1,c=text` and `--set-string` as Helm does, without its lists and escapes.
+// Parses `--set a.b=1,c=text` and `--set-string` as Helm does, without its lists and escapes.
 
 import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import type { SetValues } from "../../../core/records/helm.ts";

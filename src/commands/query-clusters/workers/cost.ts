@@ -1,4 +1,4 @@
-// What the pods of a workload cost, by what each of them requests.
+// Estimates the cost of a workload's pods from their resource requests.
 
 import { type Cost, costOfPods, type Prices, type Requested } from "../../../core/config/prices.ts";
 import { type Json, type JsonObject, listAt, mapAt } from "../../../core/json/json.ts";
@@ -15,7 +15,7 @@ export function requestedByPod(workload: JsonObject): Requested {
   return { cores: of("cpu"), memoryBytes: of("memory"), gpus: gpuResources.reduce((sum, one) => sum + of(one), 0) };
 }
 
-/** The API server does this to a pod, but not to its template. */
+/** Missing requests default to the limits. The API server does this to a pod, but not to its template. */
 function withLimitsAsRequests(container: Json): JsonObject {
   const requests = { ...mapAt(container, "resources", "limits"), ...mapAt(container, "resources", "requests") };
   return { ...mapAt(container), resources: { requests } };

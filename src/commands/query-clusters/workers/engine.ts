@@ -1,4 +1,4 @@
-// The engine behind a workload, and its load as far as this person may know it.
+// Matches a workload to its query engine, and reads the engine's load if the person may see it.
 
 import { waitingFor } from "../../../core/async/waiting.ts";
 import { type Locator, resourceName } from "../../../core/kube/kube.ts";
@@ -8,7 +8,7 @@ import type { PolicyView } from "../../../core/ports/requests.ts";
 import type { EngineServer } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 
-/** A sentence where the load is not known. */
+/** The load, or a sentence that says why it is unknown. */
 export type Seen = Load | string;
 
 export function runsOn({ cluster, engine: { workers } }: EngineServer, object: Locator): boolean {

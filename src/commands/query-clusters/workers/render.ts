@@ -1,4 +1,4 @@
-// Query clusters as people read them: the verdict first, then size, load and cost, then the button that helps.
+// Renders query clusters: the verdict first, then size, load and cost, then a button for the next step.
 
 import { saidText } from "../../../changes/render/request.ts";
 import type { Prices } from "../../../core/config/prices.ts";

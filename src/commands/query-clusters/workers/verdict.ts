@@ -1,4 +1,4 @@
-// Whether a query cluster is too small, and which size would empty its queue.
+// Decides whether a query cluster is too small, and which size would empty its queue.
 import type { Load } from "../../../core/ports/query-engine.ts";
 
 export interface Size {
@@ -8,9 +8,9 @@ export interface Size {
 
 export type Verdict =
   | { readonly kind: "keeps-up" | "stopped" }
-  /** More of them would not come up either. */
+  /** Some workers are not running, so more of them would not start either. */
   | { readonly kind: "workers-missing"; readonly working: number }
-  /** Queries wait although none runs: workers are not what they wait for. */
+  /** Queries wait although none runs, so they are not waiting for workers. */
   | { readonly kind: "held-back" }
   | { readonly kind: "too-small"; readonly to: number; readonly why: string };
 

@@ -1,4 +1,4 @@
-// `pause` and `resume` of a Rollout.
+// Adapts the plans of `pause` and `resume` to an Argo Rollout.
 
 import { goalOf, whyNotAsApproved } from "../../../changes/drafts/argo-rollout.ts";
 import { mergePatchWhile } from "../../../changes/drafts/change.ts";
@@ -8,7 +8,7 @@ import type { Asking } from "../../../core/verbs/context.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-/** Stopping is right at any step of any revision. */
+/** The patch has no status guard, because pausing is right at any step of any revision. */
 export function pauseRollout(live: Live, usual: Draft): Draft {
   const changes = [mergePatchWhile(live, { spec: { paused: true } }, [])];
   const notes = ["The weight stays as it is. You can still abort."];

@@ -1,4 +1,4 @@
-// The answer of `rollouts`: those that need somebody come first.
+// Renders the answer of `rollouts`, starting with the Rollouts that need attention.
 import { mapAt } from "../../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
 import { type Button, bold, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
@@ -27,7 +27,7 @@ const icons = {
 const order = Object.keys(icons);
 const mostRows = 20;
 
-/** Pod templates and managed fields are most of a long list. */
+/** Drops the pod template and managed fields, which make up most of a long list. */
 export function shownPart(object: KubeObject): KubeObject {
   const { template: _template, ...spec } = mapAt(object, "spec");
   const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");

@@ -1,4 +1,5 @@
-// `restart` of a Rollout. A changed template would start a release; `restartAt` only has the older pods evicted.
+// Adapts the plan of `restart` to an Argo Rollout.
+// A changed template would start a release; `restartAt` only evicts the older pods.
 
 import { goalOf } from "../../../changes/drafts/argo-rollout.ts";
 import { mergePatchWhile } from "../../../changes/drafts/change.ts";

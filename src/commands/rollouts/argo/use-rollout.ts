@@ -1,4 +1,4 @@
-// Refuses a command on a Deployment whose pods a Rollout runs, and gives the command for that Rollout.
+// Refuses a command on a Deployment whose pods an Argo Rollout runs, and suggests the command for the Rollout.
 
 import { typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// What `schedule` and `reschedule` share: when, for how long, and the plan.
+// Shared code of `schedule` and `reschedule`: parses the times and the end, dry-runs the command and builds the plan.
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { readTiming, withNearestZones } from "../../../core/cron/read-timing.ts";

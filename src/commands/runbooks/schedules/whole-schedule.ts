@@ -1,4 +1,4 @@
-// The commands that a schedule's refusals suggest: the schedule that was typed, with what was wrong put right.
+// Formats the complete, corrected `schedule` command that a refusal suggests.
 
 import type { Schedule } from "../../../core/records/run.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -6,14 +6,16 @@ import { refuse } from "../../../core/refusal.ts";
 import type { ArgsOf } from "../../../core/verbs/params.ts";
 import type { repeatFlags } from "./flags.ts";
 
-/** `before`: the schedule that it replaces, of which all stays that is not said again. */
+/**
+ * The arguments of a schedule. `before` is the schedule that it replaces; whatever is not given again stays the same.
+ */
 export type Wanted = ArgsOf<typeof repeatFlags> & {
   readonly command: string;
   readonly when: string;
   readonly before?: Schedule | undefined;
 };
 
-/** A text that can't stand inside the command is named instead. */
+/** Replaces a text that can't appear inside the command with a placeholder name. */
 const or = (text: string, name: string): string => (/["`\n]/.test(text) || text.length > 400 ? name : text);
 
 export function wholeSchedule({ command, when, before, ends, missed, except }: Wanted): string {
@@ -24,7 +26,10 @@ export function wholeSchedule({ command, when, before, ends, missed, except }: W
   return `\`/ops ${[start, or(when, "WHEN"), ...flags].join(" ")}\``;
 }
 
-/** “Did you mean `scale search 0`?” must not do at once what was meant for the night. */
+/**
+ * Wraps suggested commands in the schedule: “Did you mean `scale search 0`?” must not do at once what was meant for the
+ * night.
+ */
 export function stillScheduled(refusal: Refusal, wanted: Wanted): Refusal {
   const [verb = ""] = wanted.command.toLowerCase().split(" ");
   // Where the verb is misspelled, each guess stands for it.

@@ -1,4 +1,4 @@
-// The certificates of a cluster, cert-manager's and plain ones, and what is wrong with each.
+// Reads a cluster's certificates, from cert-manager and plain TLS Secrets, and finds the problem of each.
 
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";

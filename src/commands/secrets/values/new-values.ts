@@ -1,8 +1,8 @@
-// What the plans of `renew` and `refresh` share: a controller will overwrite a Secret.
+// The plan parts that `renew` and `refresh` share, because both make a controller overwrite a Secret.
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 
-/** The risk makes rules about changing Secrets hold, although the bot writes another object. */
+/** The risk makes policy rules on Secret changes apply, although the bot writes another object. */
 export function newValuesIn(
   secret: string,
   source: ObjectRef,

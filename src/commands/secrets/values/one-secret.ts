@@ -1,4 +1,4 @@
-// The answer about one Secret: where it comes from, and who may still use its old value.
+// Finds the pods that use one Secret, and renders its source and which pods may still have its old value.
 import { textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
@@ -45,7 +45,10 @@ function usersWords({ items, gaps }: Survey<User>): string {
     : "every pod that uses it has the current value";
 }
 
-/** It names no pod: everybody who may list runs reads why a step failed. */
+/**
+ * Refuses unless the Secret is synced and no pod may use its old value. It names no pod, because all who may list runs
+ * can read why a step failed.
+ */
 export function whyNotVerified({ ref, external }: Stored, users: Survey<User>): Refusal | null {
   if (external !== null && !isSynced(external.object))
     return refuse(

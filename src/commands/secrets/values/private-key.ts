@@ -1,4 +1,5 @@
-// Tells approvers whether a renewal replaces the private key. Source: cert-manager's release notes for 1.18.
+// Tells approvers whether a certificate renewal replaces the private key.
+// Source: cert-manager's release notes for 1.18.
 import { textAt } from "../../../core/json/json.ts";
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";

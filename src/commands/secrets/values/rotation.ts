@@ -1,4 +1,4 @@
-// The steps that rotate one Secret, from the objects of its namespace. Pure.
+// Works out the steps that rotate one Secret, from the objects of its namespace. Pure.
 
 import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
 import { heldBack } from "../../../changes/drafts/rollout.ts";

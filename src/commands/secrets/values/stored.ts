@@ -1,4 +1,4 @@
-// The Secrets of a cluster without their values, each with the ExternalSecret that fills it.
+// Lists a cluster's Secrets without their values, each with the ExternalSecret that fills it.
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { age } from "../../../kubernetes/age.ts";
@@ -14,15 +14,15 @@ import { writtenAt } from "./users.ts";
 export interface Stored {
   /** The Secret, or the ExternalSecret where the Secret was not seen. */
   readonly ref: ObjectRef;
-  /** Of the Secret. */
+  /** The Secret's name. */
   readonly name: string;
   readonly created: number | null;
   readonly written: number | null;
-  /** Of several, one that fails. */
+  /** The ExternalSecret that fills it. If there are several, a failing one is preferred. */
   readonly external: Live | null;
 }
 
-/** One by its name, or all but Helm's records of releases. */
+/** Reads one Secret by name, or all except Helm's release records. */
 export async function readStored(here: Reading, only: string | null): Promise<Survey<Stored>> {
   const [secrets, externals] = await Promise.all([
     readable(here, "secrets", {

@@ -1,4 +1,4 @@
-// Reads each cluster of a target, and says what could not be read.
+// Runs a read of Secrets or certificates in each cluster of a target, and reports what could not be read.
 import type { Part } from "../../../core/messages/message.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -12,7 +12,7 @@ export interface Survey<T> {
   readonly gaps: readonly string[];
 }
 
-/** Of an object, its namespace is read. */
+/** If the target is an object, its whole namespace is read. */
 export async function survey<T>(
   ports: Pick<Ports, "clusters" | "checks">,
   target: Target,

@@ -1,4 +1,4 @@
-// Which pods mount or read a Secret, and which of them started before it was last written.
+// Finds out whether a pod mounts or reads a Secret, and whether it started before the Secret was last written.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { createdAt } from "../../../kubernetes/writers.ts";

@@ -1,4 +1,4 @@
-// What a run costs by what its pods request, with the formula.
+// Estimates the cost of a Spark run from its pods' resource requests, and formats the formula.
 import { costFormula, costPerHour, money, type Prices, type Requested } from "../../../core/config/prices.ts";
 import type { RunSize } from "../../../kubernetes/spark/size.ts";
 
@@ -18,7 +18,7 @@ export function costOf(size: RunSize, prices: Prices, hours = 1): string {
   return at(least) === at(most) ? at(least) : `${at(least)} to ${at(most)}`;
 }
 
-/** A whole sentence. */
+/** Formats the hourly cost as a whole sentence. */
 export function hourlyCost(size: RunSize, prices: Prices | null): string {
   if (prices === null) return "No cost is shown: the configuration has no section prices.";
   const { least, most, isDynamic } = size.executors;

@@ -1,4 +1,4 @@
-// What the plans of all verbs on Spark share: their rights, their goal, and the older verbs that do the same.
+// Shared code of the Spark change verbs: RBAC rules, goals, and the equivalent `apply` and `delete` commands.
 
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
@@ -53,13 +53,13 @@ export const seeState = (ref: ObjectRef): string => `Its state: \`/ops spark sta
 export const workIsLost = "The current run is stopped. Its work is lost, and what it has written stays.";
 export const notAcknowledged = "The operator does not acknowledge this. The bot confirms only that it is stored.";
 
-/** The operator starts again after a change of any other field: its event_filter.go. */
+/** The part of the spec whose change makes the operator restart the application. Source: its event_filter.go. */
 function restartingPart(object: JsonObject): string {
   const { suspend: _suspend, timeToLiveSeconds: _time, ...others } = mapAt(object, "spec");
   return canonicalJson(others);
 }
 
-/** How `apply` reads back an application or a schedule. */
+/** Returns the goals and notes with which `apply` verifies an application or a schedule. */
 export function appliedGoal(
   ref: ObjectRef,
   live: KubeObject | null,

@@ -1,4 +1,4 @@
-// An application or a schedule with its runs, as the person may read them.
+// Reads a Spark application, or a schedule with its runs, with the person's own rights.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";

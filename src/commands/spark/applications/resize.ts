@@ -1,4 +1,4 @@
-// The flags of a re-run, as a change of the run's spec.
+// Defines the sizing flags of `spark rerun`, and turns them into a patch of the run's spec.
 import { at, isJsonObject, type JsonObject } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, flagOf, wholeNumber, withExample } from "../../../core/verbs/params.ts";
@@ -78,7 +78,7 @@ function ofCount(spec: JsonObject, { executors }: Resize): JsonObject {
   if (executors === undefined) return {};
   const { isDynamic, least } = sizeOf(spec).executors;
   if (!isDynamic) return { executor: { instances: executors } };
-  // Spark refuses to start with more than the maximum, by whichever of these it is told to.
+  // Spark refuses to start if any of these settings asks for more executors than the maximum.
   const first = Math.min(Math.max(least, 1), executors);
   const bounds = { minExecutors: Math.min(least, executors), initialExecutors: first, maxExecutors: executors };
   const isByField = at(spec, "dynamicAllocation", "enabled") === true;

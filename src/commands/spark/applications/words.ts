@@ -1,4 +1,4 @@
-// The state of applications and schedules in words.
+// Formats the state, run time and executors of Spark applications and schedules.
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Button, Icon, Part } from "../../../core/messages/message.ts";
@@ -12,7 +12,7 @@ import {
 } from "../../../kubernetes/spark/application.ts";
 import { momentAt } from "../../diagnose/times.ts";
 
-/** As kubectl shows it, and what is asked for but not so yet. */
+/** The state as kubectl shows it, plus a suspension that is requested but not yet in effect. */
 export function shownState(object: JsonObject): string {
   if (isSchedule(object)) return isSuspended(object) ? "Suspended" : textAt(object, "status", "scheduleState") || "New";
   const state = stateOf(object);
@@ -28,7 +28,7 @@ export function iconOf(object: JsonObject): Icon {
   return state === "RUNNING" ? "run" : ["COMPLETED", "Scheduled"].includes(state) ? "ok" : "wait";
 }
 
-/** From the last submission to its end, or until now; null where nothing tells. */
+/** The time from the last submission to its end, or until now; null if it is unknown. */
 export function ranMs(app: JsonObject, now: number): number | null {
   const start = momentAt(app, "status", "lastSubmissionAttemptTime");
   const isOn = ["SUBMITTED", "RUNNING", "UNKNOWN"].includes(stateOf(app));

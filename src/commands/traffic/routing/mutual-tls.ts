@@ -1,4 +1,5 @@
-// What Istio's configuration says about mutual TLS in a namespace. The narrowest policy wins, and among equals the oldest.
+// Describes the mutual TLS mode of a namespace from Istio's configuration.
+// The narrowest policy wins, and among equals the oldest.
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Listed } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";

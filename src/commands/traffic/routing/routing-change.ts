@@ -1,4 +1,4 @@
-// What `switch` and `canary` share: one patch, which the policy also decides as `apply`.
+// Builds the patch that `switch` and `canary` share, which the policy also decides as `apply`.
 
 import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
@@ -18,7 +18,7 @@ export function routingChange(live: Live, body: Json): Pick<Draft, "changes" | "
   };
 }
 
-/** Flagger and Argo Rollouts set selectors and weights themselves. */
+/** Refuses an object that a controller owns: Flagger and Argo Rollouts set selectors and weights themselves. */
 export function whyControlled({ object, ref }: Live): Refusal | null {
   const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
   const isArgo = at(object, "spec", "selector", "rollouts-pod-template-hash") !== undefined;

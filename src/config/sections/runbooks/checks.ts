@@ -1,4 +1,4 @@
-// What is wrong between a runbook's steps, and between runbooks and the rest of the configuration.
+// Checks the steps of a runbook against each other and against the rest of the configuration.
 
 import type { Config } from "../../../core/config/config.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
@@ -10,7 +10,7 @@ import { within } from "../../checks.ts";
 import type { Path, Problem } from "../../problem.ts";
 import { unknown, unlessKnown } from "../../suggestion.ts";
 
-/** The verb of a command and its `--cluster`, or why it can't be a step. */
+/** Parses a command into its verb and `--cluster`, or refuses it as a runbook step. */
 export type StepCommand = (text: string) => { readonly action: AnyAction; readonly cluster: string | null } | Refusal;
 
 interface Known {
@@ -73,7 +73,7 @@ function whyNoOwnUndo(name: string, task: Task, known: Known): string | null {
   return task.kind === "http" ? `The bot can't know what undoes the HTTP call “${name}”. Write that call out.` : null;
 }
 
-/** A command that is refused has that one problem. */
+/** A refused command counts as a change, so that only the refusal is reported. */
 function isChange(task: Task, { stepCommand }: Known): boolean {
   if (task.kind !== "command") return task.kind === "create" || task.kind === "http" || task.kind === "undo-of";
   const parsed = stepCommand?.(task.command);
@@ -96,7 +96,7 @@ function taskProblems(task: Task, { config, stepCommand }: Known): readonly Prob
   return clusterProblems(["command"], parsed.cluster, config);
 }
 
-/** It becomes the verb `call`, which knows what a path may hold. */
+/** An HTTP step runs as the verb `call`, which validates the path. */
 function callProblems({ endpoint, method, path, body }: Task & { kind: "http" }, known: Known): readonly Problem[] {
   const endpoints = listAt(known.config.file, "endpoints").map((one) => textAt(one, "name") || "endpoints");
   const call = known.stepCommand?.(`call ${method} "${path}"`);

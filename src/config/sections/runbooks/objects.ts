@@ -1,4 +1,4 @@
-// The Kubernetes objects that steps hold: what is wrong in them whatever the cluster.
+// Checks the Kubernetes objects in runbook steps for problems that don't depend on the cluster.
 
 import * as s from "../../../core/config/settings.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// A runbook's `parameters`: a JSON Schema for each.
+// Defines and checks a runbook's `parameters`, each described by a JSON Schema.
 
 import * as s from "../../../core/config/settings.ts";
 import { type Json, mapAt } from "../../../core/json/json.ts";
@@ -35,7 +35,7 @@ export const parameters = s.map("By name. Texts of the steps use them as `{{name
     ),
 });
 
-/** By name: an accepted policy does not keep the order of a map's keys. */
+/** Sorted by name, because an accepted policy does not keep the order of a map's keys. */
 export function parametersOf(read: s.ValueOf<typeof parameters>): readonly Parameter[] {
   return Object.entries(read)
     .map(([name, one]) => ({ name, ...one }))

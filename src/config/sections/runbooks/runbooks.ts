@@ -1,4 +1,4 @@
-// `runbooks` and `schedules`: the team's own procedures, and as whom the bot repeats work.
+// Defines the `runbooks` section, and `schedules`, which names the account that runs scheduled commands.
 
 import * as s from "../../../core/config/settings.ts";
 import { digestOf } from "../../../core/json/digest.ts";

@@ -1,4 +1,4 @@
-// One step of a runbook: its task, its undo and its deadline.
+// Defines one step of a runbook: its task, its undo and its timeout.
 
 import * as s from "../../../core/config/settings.ts";
 import { at, isJsonObject, type Json, numberAt } from "../../../core/json/json.ts";
@@ -19,7 +19,7 @@ const upToADay = (fromSeconds: number) =>
     return ms >= fromSeconds * 1_000 && ms <= 24 * hourMs;
   }, `is not from ${fromSeconds}s to 24h.`);
 
-/** What a step and its undo can both be. */
+/** The tasks that both a step and its undo can have. */
 const changes = {
   command: s.text("A command of the bot, without the slash command.", {
     maxLength: 2_000,

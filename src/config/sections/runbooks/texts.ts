@@ -1,4 +1,4 @@
-// What is wrong anywhere in a runbook, also in the objects that no schema of ours describes.
+// Finds unknown placeholders and YAML pitfalls anywhere in a runbook, including its embedded objects.
 import { at, isJsonObject, type Json, mapAt } from "../../../core/json/json.ts";
 import { ownValues, placeholdersIn } from "../../../core/runbooks/fill.ts";
 import type { Path, Problem } from "../../problem.ts";
@@ -15,7 +15,10 @@ export function placeholderProblems(runbook: Json): readonly Problem[] {
   return ["cluster", "namespace", "steps", "finally"].flatMap((key) => inside(at(runbook, key), [key]));
 }
 
-/** What YAML read otherwise than it was meant, or as something that JSON can't hold. Before the schema, which would only say “a map”. */
+/**
+ * Finds values that YAML probably misread or that JSON can't hold. It runs before the schema, whose error would only
+ * say “a map”.
+ */
 export function misread(value: Json | undefined, path: Path, above: readonly unknown[] = []): readonly Problem[] {
   const says = above.includes(value) ? "This alias stands inside its own anchor; write the value out." : whyOdd(value);
   if (says !== null) return [{ path, says }];

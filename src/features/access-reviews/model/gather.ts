@@ -1,4 +1,4 @@
-// Finds the grants and standing bindings that an access review is about.
+// Finds the grants and permanent RBAC bindings that an access review covers.
 
 import { digestOf } from "../../../core/json/digest.ts";
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
@@ -41,7 +41,7 @@ export async function gatherAccess(
   };
 }
 
-/** An incident may be private, or become so while the review runs. */
+/** Hides the details of an incident's grant: the incident may be private, or become so during the review. */
 async function ofGrant({ ports }: ClusterReader, { id, role, where, beneficiary, requester }: Grant): Promise<Found> {
   const incident = (await ports.requests.get(id))?.incident;
   return {
@@ -63,7 +63,7 @@ function isOfGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
 const forEverybody =
   /^system:(basic-user|public-info-viewer|(service-account-issuer-|cluster-trust-bundle-)?discovery)$/;
 
-/** Kubernetes' own binding, unless somebody was added to it. */
+/** Whether this is one of Kubernetes' default bindings, with no subject added to it. */
 export function isDefault(binding: KubeObject): boolean {
   const role = textAt(binding, "roleRef", "name");
   const isSystem = (one: Json): boolean => {

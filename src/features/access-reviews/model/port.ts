@@ -1,4 +1,4 @@
-// What verbs may do with the access review. One runs at a time.
+// The port through which verbs use the access review. Only one review runs at a time.
 
 import type { Json } from "../../../core/json/json.ts";
 import type { Person } from "../../../core/person.ts";
@@ -15,13 +15,13 @@ export interface CampaignAnswer {
 export interface Campaigns {
   /** The stored terms that a new review replaces. Refuses while one runs. */
   toReplace(): Promise<Json | Refusal>;
-  /** With the items that this reviewer can answer now. Refuses everybody but reviewers. */
+  /** Returns the review with the items that this reviewer can answer now. Refuses everybody but reviewers. */
   waitingFor(
     person: Person,
   ): Promise<{ readonly campaign: Campaign; readonly items: readonly CampaignItem[] } | Refusal>;
   /** The first answer counts. A revocation follows by a job. */
   answer(item: string, answer: CampaignAnswer): Promise<CampaignItem | Refusal>;
-  /** Nothing is revoked for lack of an answer. */
+  /** Stops the review. Unanswered items are not revoked. */
   stop(by: Person): Promise<Campaign | Refusal>;
 }
 

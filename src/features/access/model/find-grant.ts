@@ -1,4 +1,4 @@
-// Grants by id, as typed: or a refusal that says how to find one.
+// Parses a grant id and finds the grant, or refuses with a hint on how to list grants.
 
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Grant } from "../../../core/records/access.ts";
@@ -17,7 +17,7 @@ export async function findGrant(grants: Grants, id: RequestId): Promise<Grant | 
   return found ?? refuse("no-such-grant", `There is no grant ${id}.`, "List them: `/ops grants`");
 }
 
-/** How its holder gets the same access once more. */
+/** Formats the hint that tells the holder how to request the same access again. */
 export function grantAgain({ role, objects }: Grant): string {
   const own = objects.at(-1);
   const where = own === undefined ? "" : ` on ${own.cluster}:${own.namespace === null ? "" : `${own.namespace}/`}`;

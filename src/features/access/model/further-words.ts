@@ -1,4 +1,4 @@
-// What `can-i` takes besides a verb and its target: the words of a grant, a longer one or a delegation.
+// Parses the extra arguments that `can-i` takes for `grant`, `extend` and `delegate`.
 
 import type { Wondered } from "../../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -14,7 +14,7 @@ export const furtherParams = {
 type Word = "person" | "role" | "for" | "as";
 type Given = Readonly<Partial<Record<Word, string | undefined>>>;
 
-/** By the names that the verbs themselves have for them. */
+/** Maps each extra argument to the name of the verb's own parameter. */
 const taken: Readonly<Record<string, Readonly<Partial<Record<Word, string>>>>> = Object.assign(
   Object.create(null) as Record<string, never>,
   {

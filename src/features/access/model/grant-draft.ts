@@ -1,4 +1,4 @@
-// The draft of a grant: its objects, how it is read back, and what its approvers should know.
+// Builds the draft plan of a cluster grant: its objects, its goals and the notes for approvers.
 
 import type { DraftParts } from "../../../changes/drafts/change.ts";
 import { accountNames, type GrantKinds, grantChanges } from "../../../changes/grants/grant-objects.ts";
@@ -74,7 +74,7 @@ export function plannedFor(asking: Asking): RequestId {
 
 export const startText = (notBefore: number | null): string => (notBefore === null ? "" : ` from ${utc(notBefore)}`);
 
-/** Every object stands as approved, and of one thing that was not allowed before the cluster says that it is now. */
+/** Goals: every object exists as approved, and the cluster allows one action that it denied before. */
 function goalsOf(changes: ReturnType<typeof grantChanges>, probe: PlannedAccess["probe"]): readonly Goal[] {
   const present = changes.map((change): Goal => ({ kind: "present", object: change.object }));
   const binding = changes.at(-1)?.object;

@@ -1,4 +1,4 @@
-// When a grant is looked at by itself: warnings before its end, and the end.
+// Schedules the background jobs of an access grant: expiry warnings and the end of the grant.
 import type { Grant } from "../../../core/records/access.ts";
 
 export interface GrantJob {
@@ -9,10 +9,13 @@ export interface GrantJob {
 
 const minute = 60_000;
 
-/** An active grant is looked at as often as this, so that somebody who removed it by hand is noticed. */
+/** An active grant is polled at this interval, so that the bot notices if somebody removed it by hand. */
 export const lookEveryMs = 5 * minute;
 
-/** Due when it ends; for one that is ending, at once, as a job of its own that no earlier one can take along. */
+/**
+ * The job is due when the grant expires. For a grant that is already ending it is due at once, under its own id, so
+ * that it is not merged into an earlier job.
+ */
 export function endJob(grant: Grant): GrantJob {
   if (grant.state !== "active") return { job: "grant-end", id: `grant-end:${grant.id}:ending`, dueAt: 0 };
   return { job: "grant-end", id: `grant-end:${grant.id}:${grant.endsAt ?? 0}`, dueAt: grant.endsAt ?? 0 };
@@ -22,8 +25,8 @@ const soonMs = 2_000;
 const seldomMs = 60_000;
 
 /**
- * How long an end that did not come about waits to be tried again: at once at first, then ever more seldom, since each try is
- * recorded, and what a cluster refuses for an hour would fill the record.
+ * Returns the delay before a failed attempt to end a grant is retried. The delay grows, because each attempt is audited
+ * and a cluster that refuses for an hour would flood the audit log.
  */
 export function againMsOf(ending: Grant["ending"], now: number): number {
   const sinceMs = ending === null ? 0 : now - ending.at;
@@ -39,13 +42,16 @@ function nextLook(grant: Grant): number {
   return (grant.activeAt ?? 0) + lookEveryMs;
 }
 
-/** So long before the end its holder is told: ten minutes, of long ones an hour too, and of short ones at half their time. */
+/**
+ * Returns how long before the end the holder is warned: ten minutes, plus one hour for long grants. A short grant gets
+ * its warning at half time.
+ */
 export function warningsOf(grant: Pick<Grant, "lengthMs">): readonly number[] {
   if (grant.lengthMs >= 3 * 60 * minute) return [60 * minute, 10 * minute];
   return grant.lengthMs > 15 * minute ? [10 * minute] : [Math.floor(grant.lengthMs / 2)];
 }
 
-/** The warning that is due now, or null: of several the last one, since the earlier ones say less. */
+/** Returns the warning that is due, or null. If several are due, the latest one wins. */
 export function warningDue(grant: Grant, now: number): number | null {
   const { endsAt } = grant;
   if (endsAt === null || now >= endsAt) return null;
@@ -53,7 +59,7 @@ export function warningDue(grant: Grant, now: number): number | null {
   return due.length === 0 ? null : Math.min(...due);
 }
 
-/** When it is looked at next; null when its end comes first. */
+/** Returns the time of the next warning or poll, or null if the grant ends first. */
 export function nextWarning(grant: Grant, now: number): number | null {
   const endsAt = grant.endsAt ?? 0;
   const times = [...warningsOf(grant).map((before) => endsAt - before), now + lookEveryMs].filter((at) => at > now);

@@ -1,4 +1,5 @@
-// The life of a grant: planned, active, ending, ended; one pure step per event, and what follows told as data.
+// The state machine of an access grant: planned, active, ending, ended.
+// Each event is one pure step, which returns its effects as data.
 
 import { alreadyHandedOver, over, seeGrants } from "../../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../../core/ids.ts";
@@ -11,24 +12,26 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { endJob, type GrantJob, warnJob } from "./grant-jobs.ts";
 
 export type GrantEvent =
-  /** Read back: the objects with their uids, and when the cluster's own clock began. */
+  /**
+   * The grant was read back from the cluster, with the uids of its objects and the start time on the cluster's clock.
+   */
   | {
       readonly kind: "activated";
       readonly objects: readonly ObjectRef[];
       readonly activeAt: number;
       readonly token: MadeToken | null;
     }
-  /** An approved extension was read back; the length is from the activation on. */
+  /** An approved extension was read back. The length counts from the activation. */
   | { readonly kind: "extended"; readonly lengthMs: number; readonly token: MadeToken | null }
   | { readonly kind: "end"; readonly how: EndedHow; readonly by: Person | null; readonly reason: string | null }
-  /** Read back as gone. */
+  /** A read-back confirmed that the access is gone. */
   | { readonly kind: "gone"; readonly says: string }
   /** Its request ended before anything was written. */
   | { readonly kind: "never-began"; readonly says: string }
-  /** Recorded in the transaction that takes the sealed token out, so that two can never be. */
+  /** Recorded in the transaction that removes the encrypted token, so that it can't be handed over twice. */
   | { readonly kind: "handed-over"; readonly to: Person };
 
-/** Made for that request, and waiting, sealed, under its id. */
+/** A token that was issued for a request and is stored encrypted under the request's id. */
 export interface MadeToken {
   readonly of: RequestId;
   readonly expiresAt: number;
@@ -43,9 +46,9 @@ export type GrantEffect =
       readonly details: JsonObject;
     }
   | ({ readonly kind: "job" } & GrantJob)
-  /** A token that nobody will be given any more. */
+  /** Deletes a token that will never be handed over. */
   | { readonly kind: "erase-token"; readonly of: RequestId }
-  /** The holder and the story are told. */
+  /** Notifies the holder and updates the request's history. */
   | { readonly kind: "tell"; readonly what: "active" | "extended" | "ended" };
 
 export interface GrantStepped {
@@ -95,13 +98,13 @@ function activated(grant: Grant, { objects, activeAt, token }: Of<"activated">):
 function extended(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
   if (grant.state !== "active" || grant.activeAt === null || lengthMs <= grant.lengthMs) return already(grant);
   const endsAt = endOf(grant.activeAt + lengthMs, token);
-  // A token that was handed over keeps its own end: the approved time has another one.
+  // A token that was handed over keeps its own expiry. The extension gets a new token.
   const next: Grant = { ...grant, lengthMs, endsAt, handedOverAt: null, tokenOf: token?.of ?? null };
   const stepped = running(next, "grant.extended", "extended");
   return { ...stepped, effects: [...stepped.effects, ...eraseToken(grant)] };
 }
 
-/** What the API server ends by itself is over then, whatever was asked for: it may cap the time of a token. */
+/** The API server may shorten a token's lifetime. The grant then ends with the token. */
 function endOf(asked: number, token: MadeToken | null): number {
   return token === null ? asked : Math.min(asked, token.expiresAt);
 }
@@ -123,7 +126,7 @@ function running(next: Grant, code: AuditCode, what: "active" | "extended"): Ext
   };
 }
 
-/** From here on it is being taken away; the record of why is durable before the first call. */
+/** Starts the removal. The reason is durable in the audit log before the first call to the cluster. */
 function end(grant: Grant, { how, by, reason }: Of<"end">, now: number): Open {
   if (grant.state === "ending") return already(grant);
   const ending = { how, by: by === null ? null : refOf(by), reason, at: now };
@@ -151,7 +154,7 @@ function endedWith(grant: Grant, of: { how: EndedHow; says: string; now: number 
   const next: Grant = { ...grant, state: "ended", ending, endedAt: now, says };
   const details = { ...about(grant), how, says };
   const effects: GrantEffect[] = [{ kind: "audit", code: "grant.ended", by: null, outcome: "ok", details }];
-  // Of what never began its request's own card tells.
+  // If the grant never began, the request's own card reports that.
   if (how !== "not-begun") effects.push({ kind: "tell", what: "ended" });
   return { kind: "stepped", grant: next, effects };
 }

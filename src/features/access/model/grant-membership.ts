@@ -1,4 +1,4 @@
-// A role of another system for a time: somebody becomes a member there, and is taken out again at the end.
+// Plans a temporary membership in an external system: the person is added, and removed when the grant ends.
 
 import type { DraftParts } from "../../../changes/drafts/change.ts";
 import type { Person } from "../../../core/person.ts";
@@ -66,7 +66,7 @@ export function membershipDraft(facts: MembershipFacts, wanted: For): DraftParts
   const says = `${grantee.name} is a member of ${of} on ${target.name} already`;
   const [longer] = lasting;
   if (now.isMember && longer !== undefined) return heldUntil(says, longer);
-  // By another grant, which ends before this one: then it is this one's to keep.
+  // A membership that comes only from another grant, which ends earlier, is taken over by this grant.
   if (now.isMember && (running.length === 0 || now.otherwise !== ""))
     return refuse("already-so", `${says}.`, "No access is needed.");
   const { lengthMs, asking, beneficiary } = wanted;

@@ -1,4 +1,5 @@
-// Access that somebody has for a time already, when they are given more: it counts as held only where it lasts as long.
+// Finds a person's existing grants that overlap with a new one.
+// Existing access counts as held only if it lasts as long as the new grant.
 
 import { utc } from "../../../changes/grants/grant-time.ts";
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
@@ -8,18 +9,18 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Asking } from "../../../core/verbs/context.ts";
 import type { Grants } from "./port.ts";
 
-/** More than somebody ever holds at a time. */
+/** More grants than anybody holds at once. */
 const most = 200;
 
 export interface HeldForATime {
   readonly running: readonly Grant[];
-  /** Those of them that last as long as what is asked for, or all but a minute. */
+  /** The running grants that last as long as the requested one, or at most a minute less. */
   readonly lasting: readonly Grant[];
 }
 
 /**
- * Nothing lasts long enough beside what is approved already: that is given as it was countersigned, since by then another grant may
- * have been extended, or be revoked a minute later.
+ * Lists the grantee's running grants. For a request that is already approved, none counts as lasting: it is granted as
+ * approved, because another grant may have been extended since, or be revoked a minute later.
  */
 export async function heldForATime(
   grants: Grants,
@@ -35,12 +36,12 @@ export async function heldForATime(
   return { running, lasting: isApproved ? [] : running.filter(lasts) };
 }
 
-/** The grant whose binding the cluster names as its reason to say yes, or null where it is none of ours. */
+/** Returns the grant whose binding the cluster names as its reason to allow an action, or null if it names none. */
 export function grantNamedIn(reason: string): RequestId | null {
   return parseRequestId(/\bcountersign-grant-(r-[0-9a-z]{7})\b/.exec(reason)?.[1] ?? "");
 }
 
-/** Of this role at this place, used with the holder's own credentials. */
+/** Whether the grant gives this role in this scope to the holder's own credentials. */
 export function isOwnRights(grant: Grant, of: Pick<Grant, "role" | "where">): boolean {
   return grant.role === of.role && grant.where === of.where && grant.credential === "binding";
 }
@@ -51,7 +52,7 @@ export function isSameMembership(a: HeldMembership | undefined, b: HeldMembershi
   );
 }
 
-/** `says` is what they have, without its full stop. */
+/** Refuses because `grant` already gives the access. `says` describes that access, without a full stop. */
 export function heldUntil(says: string, grant: Grant): Refusal {
   return refuse(
     "already-so",

@@ -1,4 +1,4 @@
-// Whom a grant is for: somebody picked by Slack's own mention, or the asker.
+// Resolves who receives a grant: a person mentioned in Slack, or the requester.
 
 import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
@@ -19,7 +19,7 @@ export function readPerson(text: string): string | Refusal {
   );
 }
 
-/** Looked up anew each time: whoever left, or signed in since, is seen as they are now. */
+/** Looks the person up on every call, so that a departure or a recent sign-in is seen. */
 export function granteeOf(people: People, typed: string, asking: Asking): Promise<Person | Refusal> {
   return people.person(typed === "me" ? asking.person.account.userId : typed);
 }

@@ -1,7 +1,8 @@
-// A kubeconfig of one cluster and one token, as kubectl reads it: JSON, which is YAML too.
+// Builds a kubeconfig for one cluster and one token.
+// The output is JSON, which kubectl reads as YAML.
 import type { IssuedToken } from "../../../core/ports/clusters.ts";
 
-/** Holds the token: to be handed to its holder and nowhere else. */
+/** The result contains the token. Give it only to the grant's holder. */
 export function kubeconfigText(of: {
   readonly grant: string;
   readonly cluster: string;

@@ -1,4 +1,4 @@
-// What must stand in a cluster for the catalogue: the roles that have rules of their own, and which of all may be bound where.
+// Generates the ClusterRoles that the access catalogue needs, and lists the roles that grants may bind.
 
 import type { JsonObject } from "../../../core/json/json.ts";
 import { ruleJson } from "../../../core/kube/rights.ts";
@@ -6,7 +6,7 @@ import type { AccessConfig, RoleConfig } from "../../../core/records/access.ts";
 
 const rbac = "rbac.authorization.k8s.io";
 
-/** One ClusterRole per role of the catalogue that says its rules. Nobody is bound to them but by a grant. */
+/** Returns one ClusterRole for each catalogue role with its own rules. Only grants bind anybody to them. */
 export function catalogueManifests(access: AccessConfig): readonly JsonObject[] {
   return access.roles.flatMap((role) =>
     role.rules === null || role.bound.kind === "membership"
@@ -22,7 +22,9 @@ export function catalogueManifests(access: AccessConfig): readonly JsonObject[] 
   );
 }
 
-/** Names of the roles that a grant may bind, by where, and where the accounts stand that tokens are made for. */
+/**
+ * Returns the names of the roles that a grant may bind, by scope, and the namespace of the service accounts for tokens.
+ */
 export function grantedRoles(access: AccessConfig): {
   readonly clusterRoles: readonly string[];
   readonly roles: readonly string[];

@@ -1,4 +1,4 @@
-// Who may end a grant: whoever holds it, asked for it, could have countersigned it, or is one of the admins of access.
+// Checks whether a person may end a grant: its holder, its requester, an approver or an access admin.
 
 import { isHuman, type Person } from "../../../core/person.ts";
 import type { AccessConfig, Grant } from "../../../core/records/access.ts";
@@ -6,11 +6,11 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 
 export interface Ender {
   readonly person: Person;
-  /** May countersign grants like it. */
+  /** Whether the person may approve such grants. */
   readonly isApprover: boolean;
 }
 
-/** null when they may. To be done with it is the holder's alone to say. */
+/** Returns null if the person may end the grant. Only the holder can mark it as done. */
 export function mayEnd(
   grant: Grant,
   how: "revoked" | "done",

@@ -1,4 +1,4 @@
-// Who may answer an item of an access review: a reviewer, and never about their own access.
+// Checks whether a person may answer an access review item. Reviewers can't review their own access.
 
 import type { ClusterNames } from "../../../core/kube/access.ts";
 import { isHuman, type Person } from "../../../core/person.ts";
@@ -10,7 +10,7 @@ export function whyNoReviewer({ id, reviewers }: Campaign, person: Person): Refu
   return refuse("not-eligible", `Only members of ${reviewers} review ${id}.`, "See your groups: `/ops whoami`");
 }
 
-/** Where the bot can't tell whether it is their own, it refuses too. */
+/** Also refuses if the bot can't tell whether the access is the person's own. */
 export function whyOwnAccess(
   { id, access }: CampaignItem,
   person: Person,

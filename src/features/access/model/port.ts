@@ -18,11 +18,15 @@ export interface Grants {
   /** What the person is called in the cluster; null while they have not signed in. */
   clusterNamesOf(person: Person, cluster: string): ClusterNames | null;
   /**
-   * Ends it at once. The grant is `ended` only when it was read back as gone; else it is `ending`, goes on by itself, and its end is
-   * told. Refuses with `not-yours`; with `grant-over` the second time.
+   * Ends the grant at once. It is `ended` only if it was read back as gone. Otherwise it is `ending`, the removal
+   * continues in the background, and its end is reported. Refuses with `not-yours`, and with `grant-over` the second
+   * time.
    */
   end(id: RequestId, by: Person, said: EndSaid): Promise<Grant | Refusal>;
-  /** The request asks for less: a new version, voted on anew. Never more, and never once it is approved. */
+  /**
+   * Shortens the requested time, which makes a new version that needs new votes. It never extends, and never applies
+   * after approval.
+   */
   shorten(id: RequestId, by: Person, lengthMs: number): Promise<Request | Refusal>;
   /** Everything that ends or begins by itself, soonest first. */
   temporary(): Promise<readonly TemporaryThing[]>;

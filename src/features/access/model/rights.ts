@@ -1,4 +1,4 @@
-// What a role gives, right by right, and what of it somebody gains over what they may do today.
+// Works out which rights of a role a person would gain over those they have today.
 
 import type { Access, ClusterNames } from "../../../core/kube/access.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
@@ -12,17 +12,17 @@ export interface Gained {
   readonly accesses: readonly Access[];
   /** A line per resource, for people: "get, list pods". */
   readonly lines: readonly string[];
-  /** By which they have for as long what they would not gain; null where nothing of that ends by itself. */
+  /** A grant that already gives some of the rights for long enough; null if no such temporary grant exists. */
   readonly heldBy: Grant | null;
-  /** False where there are more rights than are asked about one by one: all are taken for gained then. */
+  /** False if the role has too many rights to check one by one. All of them then count as gained. */
   readonly isCompared: boolean;
 }
 
-/** A review each; more than this is a role that nobody reads right by right either. */
+/** Each right costs one access review. Nobody reads a larger role right by right either. */
 const mostReviews = 400;
 const atOnce = 16;
 
-/** Asks the cluster itself about each right of the role. What ends before the new grant does is gained by it. */
+/** Asks the cluster about each right of the role. A right that ends before the new grant does counts as gained. */
 export async function gainedBy(
   cluster: Cluster,
   subject: ClusterNames,
@@ -30,7 +30,7 @@ export async function gainedBy(
     readonly rules: readonly RightsRule[];
     readonly namespace: string | null;
     readonly lasting: readonly Grant[];
-    /** Of these, one of the very role at the very place. */
+    /** The lasting grant, if any, of the same role in the same scope. */
     readonly same: Grant | null;
   },
 ): Promise<Gained | Refusal> {
@@ -47,7 +47,8 @@ export async function gainedBy(
       if (isRefusal(answer)) return answer;
       const access = some[index];
       const by = answer.allowed ? grantNamedIn(answer.reason) : null;
-      // The cluster names one binding where several let them: any, so also one that ends sooner than another of the same role.
+      // If several bindings allow it, the cluster names any one of them, perhaps one that ends sooner than another of
+      // the same role.
       const lasting = by === null ? null : (role.lasting.find(({ id }) => id === by) ?? role.same);
       heldBy ??= lasting;
       const isHeld = answer.allowed && (by === null || lasting !== null);

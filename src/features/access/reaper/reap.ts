@@ -1,4 +1,4 @@
-// The loop that ends access: lists what was granted, removes what is over, and does nothing else.
+// The reaper's loop: lists the Kubernetes objects of grants, deletes the expired ones, and does nothing else.
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { type GrantObject, type Verdict, verdictOn } from "./verdict.ts";
@@ -7,14 +7,17 @@ export interface Listed {
   /** The cluster's own time when it answered, in ms. */
   readonly now: number;
   readonly objects: readonly GrantObject[];
-  /** Of each kind of object that could not be listed, why: the others still end. */
+  /** One error for each kind of object that could not be listed. The other kinds still expire. */
   readonly failed: readonly Error[];
 }
 
 /** The cluster as the reaper needs it. Every method throws what went wrong, in a sentence without secrets. */
 export interface GrantCluster {
   list(): Promise<Listed>;
-  /** Of that very uid; gone already is done. For a service account, its grant's Secret goes first: the token ends with it. */
+  /**
+   * Deletes the object with this uid; succeeds if it is already gone. For a service account, the grant's Secret goes
+   * first, which revokes the token.
+   */
   remove(object: GrantObject): Promise<void>;
 }
 
@@ -33,7 +36,7 @@ export interface Pass {
   readonly failed: number;
 }
 
-/** One look. Safe to run twice, and beside another reaper: an object that is gone is done. Throws when nothing could be listed. */
+/** Runs one pass. Safe to repeat, and to run beside another reaper. Throws if nothing could be listed. */
 export async function reapOnce({ cluster, log, longestMs }: Omit<ReaperSettings, "everyMs" | "clock">): Promise<Pass> {
   const { now, objects, failed: unlisted } = await cluster.list();
   for (const error of unlisted) log.error("some grants could not be listed", { error });

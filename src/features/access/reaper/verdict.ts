@@ -1,6 +1,6 @@
-// Is an object of a grant over? By its own creation and length, and by the cluster's clock.
+// Decides whether a grant's Kubernetes object has expired, from its creation time, duration and the cluster's clock.
 
-/** What of an object of a grant decides about its end. */
+/** The fields of a grant's object that decide its expiry. */
 export interface GrantObject {
   readonly resource: "rolebindings" | "clusterrolebindings" | "serviceaccounts";
   readonly namespace: string | null;
@@ -22,8 +22,8 @@ export type Verdict =
 const secondsPattern = /^([1-9]\d{0,9})s$/;
 
 /**
- * `now` is the cluster's time. What carries a grant's label and cannot be read is over: access that nobody can end by its time
- * is not access for a time. Nothing lives longer than `longestMs`, whatever its annotation was made to say.
+ * `now` is the cluster's time. An object with a grant label and unreadable times counts as expired, or it would never
+ * end. Nothing lives longer than `longestMs`, whatever its annotation says.
  */
 export function verdictOn(object: GrantObject, now: number, longestMs: number): Verdict {
   const { createdAt, expiresAfter } = object;

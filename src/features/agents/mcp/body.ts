@@ -1,4 +1,4 @@
-// The body of a request to /mcp: JSON in UTF-8, within a limit, with a few messages at most.
+// Reads and validates the body of an MCP request: JSON in UTF-8, limited in bytes and messages.
 
 import { isUtf8 } from "node:buffer";
 import type { RequestBody } from "../../../core/http/request-body.ts";

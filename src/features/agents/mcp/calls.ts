@@ -1,4 +1,5 @@
-// A call of a tool: its arguments are checked, and the desk is asked. Nothing else of the request is read.
+// Handles MCP tool calls: validates the arguments and calls the agent service.
+// Nothing else of the request is read.
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";
@@ -65,7 +66,7 @@ export async function withdraw(serving: Serving, given: unknown): Outcome {
 const furtherPage = (serving: Serving, asked: Asked, cursor: string): Outcome =>
   counted(serving, asked.tool, serving.kept.page(asked, cursor));
 
-/** A call that the desk does not see counts against the limits all the same. */
+/** A call that never reaches the agent service still counts against the limits. */
 async function counted<T>({ desk, call }: Serving, tool: string, answer: T): Promise<T | Refusal> {
   return (await desk.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
 }

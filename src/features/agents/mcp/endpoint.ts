@@ -1,4 +1,4 @@
-// `/mcp` on the bot's listener: who may speak is decided here, before a body is read and before the SDK is loaded.
+// Serves `/mcp`, and authenticates each request before its body is read or the SDK is loaded.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
@@ -25,7 +25,7 @@ export interface Endpoint {
   stop(): Promise<void>;
 }
 
-/** Of one person at one replica. Each may hold a body, or wait for a plan. */
+/** The limit for one person on one replica. Each request may hold a body, or wait for a plan. */
 export const mostOpenRequests = 16;
 const answeredWithinMs = 5_000;
 /** The SDK takes a `Request`, which needs an address. Nothing is sent there. */
@@ -33,7 +33,7 @@ const inProcess = "http://localhost/mcp";
 
 interface Door extends EndpointSettings {
   readonly protocol: () => Promise<Protocol>;
-  /** One for the calls of all people. */
+  /** One budget for the calls of all people. */
   readonly bodyOf: BodyBudget;
   readonly stopping: AbortSignal;
   /** Requests that are not answered yet, each with its person. */
@@ -96,7 +96,7 @@ interface Exchange {
   readonly hungUp: AbortSignal;
 }
 
-/** null: it is answered. */
+/** Returns an error response to send, or null if it has already answered. */
 async function answerOne(door: Door, { request, response, sent, hungUp }: Exchange): Promise<WebResponse | null> {
   const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
   const bearer = await admitted(door, headers, new URL(request.url ?? "", inProcess).searchParams);

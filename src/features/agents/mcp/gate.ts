@@ -1,4 +1,4 @@
-// What is decided about a request to /mcp from its headers alone: where it comes from, and what its client is called.
+// Checks the Host and Origin of an MCP request, and reads the name of its client.
 import { isIP } from "node:net";
 import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 import { type Json, textAt } from "../../../core/json/json.ts";
@@ -12,7 +12,7 @@ export function rejection(status: number, message: string, code = -32_000): WebR
   return { status, headers: { "content-type": "application/json" }, body };
 }
 
-/** One agent: a client with the token of a person. */
+/** Identifies one agent: a client with a person's token. */
 export const ownerOf = ({ subject, client }: Bearer): string =>
   JSON.stringify([subject.issuer, subject.subject, client]);
 
@@ -38,7 +38,7 @@ const nameIn = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostna
 
 const longestName = 64;
 
-/** Only for showing: the client that rules and limits go by is the token's. */
+/** The name that the client gives itself, for display only. Rules and limits use the token's client. */
 export function ownNameOf(headers: Headers, body: Json): string | null {
   const [, inSession = ""] = (headers.get("mcp-session-id") ?? "").split(".");
   const names = [

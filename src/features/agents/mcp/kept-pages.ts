@@ -1,4 +1,4 @@
-// The later pages of answers, kept for a while as they were at the first: a log that grows meanwhile shifts nothing.
+// Caches the later pages of MCP answers for ten minutes, so that a growing log does not shift them.
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -9,7 +9,7 @@ const mostBytes = 32_000_000;
 /** So that one agent's loop does not push out the pages of others. */
 const mostBytesOfOwner = 8_000_000;
 
-/** Whose answer it is, and to what. */
+/** The owner of an answer, and the call that produced it. */
 export interface Asked {
   /** The person and the client. */
   readonly owner: string;
@@ -19,7 +19,7 @@ export interface Asked {
 }
 
 export interface KeptPages {
-  /** Answers with the first page. */
+  /** Caches the pages and returns the first. */
   keep<T>(asked: Asked, pages: readonly T[], resultOf: (page: T, place: PagePlace) => CallToolResult): CallToolResult;
   page(asked: Asked, cursor: string): CallToolResult | Refusal;
 }
@@ -70,7 +70,7 @@ export function keptPages({ clock, newId }: { readonly clock: Clock; readonly ne
   };
 }
 
-/** The same for a cursor of somebody else: it does not say that there is one. */
+/** Also used for somebody else's cursor, so that it does not reveal that one exists. */
 function gone(tool: string): Refusal {
   return refuse(
     "bad-argument",

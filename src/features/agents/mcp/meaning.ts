@@ -1,4 +1,4 @@
-// Our own sentence about a plan: what its state means, and what the model does next.
+// Explains a plan's state to a model, and says what it should do next.
 import type { PlanView } from "../../../core/ports/agents.ts";
 import type { RequestState } from "../../../core/records/request.ts";
 

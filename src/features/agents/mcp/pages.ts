@@ -1,4 +1,4 @@
-// Long answers cut into pages.
+// Splits long MCP answers into pages.
 import { continued } from "./data.ts";
 
 /**

@@ -1,4 +1,4 @@
-// A plan for a model: as structured content and as text, with all that strangers may have written set apart. A long one has pages.
+// Renders a plan for a model as structured content and text, in pages, with untrusted text set apart.
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";

@@ -1,4 +1,4 @@
-// A plot for a model, which reads numbers better than pictures.
+// Renders a plot as numbers for a model, which reads them better than pictures.
 import type { Line, Picture } from "../../../core/messages/picture.ts";
 import { plainTime } from "../../../core/messages/plain-text.ts";
 import { valueText } from "../../../core/text/value-text.ts";

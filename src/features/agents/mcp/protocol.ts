@@ -1,4 +1,5 @@
-// MCP itself, by its SDK: a server for each request, of specification 2026-07-28 or of the older ones. Loaded with the first call.
+// Speaks the MCP protocol through its SDK, with one server per request.
+// It supports specification 2026-07-28 and the older ones, and is loaded with the first call.
 import {
   type CallToolResult,
   createMcpHandler,
@@ -37,7 +38,7 @@ export interface Admitted {
   readonly request: Request;
   readonly body: Json;
   readonly call: AgentCall;
-  /** Ends a wait, and not the answer. */
+  /** Ends a wait early. The call is still answered. */
   readonly signal: AbortSignal;
 }
 
@@ -53,7 +54,7 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
   const reads = readTools(verbs);
   const offered = { ...settings, reads, listed: listedTools(verbs, reads) };
   const kept = keptPages(settings);
-  // The SDK's words repeat what the client sent, so they stay out of the log.
+  // The SDK's error messages repeat what the client sent, so they stay out of the log.
   const onerror = ({ name }: Error): void => log.debug("an MCP request was rejected", { kind: name });
   return ({ request, body, call, signal }) => {
     // Only 2026-07-28 has this method. Over stdio no header says so, and a request without its `_meta` would get "not found".

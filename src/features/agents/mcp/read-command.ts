@@ -1,4 +1,5 @@
-// From a read tool's arguments to the command that a person would type. It is read back, so that no value becomes anything else.
+// Converts the arguments of an MCP read tool into the command that a person would type.
+// The command is parsed again to check that no value changes its meaning.
 
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";

@@ -1,4 +1,4 @@
-// An answer or a refusal as lines of marked data. Each text is redacted as on its way to Slack.
+// Renders an answer or a refusal as lines of marked data for a model, redacted as for Slack.
 import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";

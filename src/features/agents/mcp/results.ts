@@ -1,4 +1,4 @@
-// What the desk answered, as the result of a tool.
+// Converts the agent service's answers, plans and refusals into MCP tool results.
 import { createHash } from "node:crypto";
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { Message } from "../../../core/messages/message.ts";
@@ -11,14 +11,14 @@ import { pageNotice, pagesOfLines } from "./pages.ts";
 import { planPages, planResult } from "./plan.ts";
 import { messageLines, refusalLines } from "./render.ts";
 
-/** One request of one agent. */
+/** The context of one request of one agent. */
 export interface Serving {
   readonly desk: AgentDesk;
   readonly call: AgentCall;
   readonly kept: KeptPages;
   /** Random letters and digits. */
   readonly newId: () => string;
-  /** The client hung up, or the bot stops: nothing waits any longer. */
+  /** Aborts when the client hangs up or the bot stops, which ends all waits. */
   readonly signal: AbortSignal;
 }
 

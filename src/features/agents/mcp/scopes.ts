@@ -1,4 +1,5 @@
-// Which scope a message needs. Known without the SDK, so that a missing one is answered with OAuth's challenge.
+// Maps an MCP message to the OAuth scope that it needs.
+// It works without the SDK, so that a missing scope is answered with OAuth's challenge.
 
 import type { AgentScope } from "../../../core/config/agent-oauth.ts";
 import { type Json, textAt } from "../../../core/json/json.ts";

@@ -1,4 +1,5 @@
-// A plan as a task of the extension io.modelcontextprotocol/tasks. The stored request is the task: nothing is kept here.
+// Exposes a plan as a task of the MCP extension io.modelcontextprotocol/tasks.
+// The stored request is the task: this file holds no state.
 import {
   type CallToolResult,
   ProtocolError,
@@ -11,7 +12,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { moment, planPages, planText } from "./plan.ts";
 import { firstOfPlan, refusalText, type Serving } from "./results.ts";
 
-/** Each look counts against the limits: five open plans take half of an agent's default. */
+/** Each poll counts against the limits: five open plans take half of an agent's default. */
 const pollIntervalMs = 10_000;
 
 export interface PlanTasks {

@@ -1,4 +1,5 @@
-// The tools as clients list them. All words here come from the program: none from a cluster, the configuration or a person.
+// Defines the MCP tools and their schemas.
+// All their text comes from the program: none from a cluster, the configuration or a person.
 import type { Tool } from "@modelcontextprotocol/server";
 import { z } from "zod";
 import { agentReads } from "../../../core/records/agent.ts";

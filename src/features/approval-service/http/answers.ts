@@ -1,4 +1,4 @@
-// What the approval service answers, as JSON with the status that clients act on.
+// Builds the approval service's JSON responses, and maps refusals to HTTP statuses.
 
 import type { WebResponse } from "../../../core/http/route.ts";
 import type { JsonObject } from "../../../core/json/json.ts";

@@ -1,4 +1,4 @@
-// Which caller a call is from, and whether it may call again so soon. Both are known before the body is read.
+// Authenticates and rate-limits the approval service's callers, before the body is read.
 import { hash, timingSafeEqual } from "node:crypto";
 import type { WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
@@ -10,7 +10,7 @@ export interface KnownCaller extends Caller {
   readonly token: string;
 }
 
-/** Every token is compared, each in the same time. */
+/** Compares with every token, each in constant time. */
 export function callerOf(callers: readonly KnownCaller[], headers: WebRequest["headers"]): Caller | undefined {
   const given = hash("sha256", /^Bearer +(.+)$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "", "buffer");
   return callers.filter(({ token }) => timingSafeEqual(given, hash("sha256", token, "buffer")))[0];

@@ -1,4 +1,5 @@
-// `POST /approvals` and the paths below it. See docs/integrations/approval-service.md.
+// Serves the approval service's routes: `POST /approvals` and the paths below it. See
+// docs/integrations/approval-service.md.
 
 import type { Route, WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
@@ -17,7 +18,7 @@ import { callerOf, callerRate, type KnownCaller, type Rate, stranger } from "./c
 
 export interface Served {
   readonly service: ApprovalService;
-  /** As accepted now; none while the service is off. */
+  /** The callers in the accepted configuration; empty while the service is off. */
   callers(): readonly KnownCaller[];
   jwks(purpose: Purpose): JsonObject;
   readonly clock: Pick<Clock, "now">;

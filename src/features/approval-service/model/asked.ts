@@ -1,4 +1,4 @@
-// The body of `POST /approvals`, read: all of it is understood and within its limits, or it is refused.
+// Parses and validates the body of `POST /approvals`. Unknown fields and values over the limits are refused.
 import { canonicalJson, digestOf } from "../../../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { callerRisks } from "../../../core/records/statement.ts";

@@ -1,4 +1,4 @@
-// Checks a statement with public keys alone.
+// Verifies a signed statement of the approval service, with public keys alone.
 
 import { compactVerify, decodeProtectedHeader, importJWK, type JWK } from "jose";
 import { type Json, type JsonObject, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
@@ -13,7 +13,9 @@ export interface Expected {
   /** Claim → what it must be. */
   readonly claims: Readonly<Record<string, string | undefined>>;
   readonly now: number;
-  /** Somebody chose `now`, so it may lie before the signing. A machine's own clock may just be slow. */
+  /**
+   * Whether the user chose `now`. Only then is a time before the signing an error: a machine's clock may just be slow.
+   */
   readonly isChosen?: boolean;
 }
 

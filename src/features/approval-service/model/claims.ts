@@ -1,4 +1,4 @@
-// What a statement says of its request.
+// Builds the JWT claims of the approval service's statement about a request.
 import { digestOf } from "../../../core/json/digest.ts";
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { PersonRef } from "../../../core/person.ts";
@@ -8,9 +8,9 @@ import type { Outcome } from "../../../core/records/statement.ts";
 
 export interface Decided {
   readonly decision: Outcome;
-  /** Of an approval, the approvals that count now. Of a denial, the denials. */
+  /** For an approval, the approvals that currently count. For a denial, the denials. */
   readonly votes: readonly Vote[];
-  /** Under which it was decided last. */
+  /** The digest of the policy under which it was last decided. */
   readonly policy: string;
   readonly now: number;
   readonly validForMs: number;

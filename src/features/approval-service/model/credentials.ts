@@ -1,4 +1,5 @@
-// Credentials in what a caller sends. What the card would redact is refused too: people must see all that they approve.
+// Detects credentials in a request to the approval service.
+// Anything that the card would redact is refused too: people must see all that they approve.
 
 import { isJsonObject, type Json, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -26,7 +27,7 @@ export function credentialsIn(value: Json, path = ""): readonly string[] {
   });
 }
 
-/** A switch holds none, and an object usually says where the secret is kept. */
+/** A boolean holds no secret, and an object usually says where the secret is stored. */
 function holdsValue(value: Json): boolean {
   if (Array.isArray(value)) return value.some(holdsValue);
   return typeof value === "number" || (typeof value === "string" && value !== "");

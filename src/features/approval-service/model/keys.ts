@@ -1,4 +1,5 @@
-// The two keys of statements. Only approvals are signed with the first, so its signature alone never confirms a denial.
+// Derives the two Ed25519 keys that sign statements: one for approvals, and one for all other outcomes.
+// A signature by the approval key alone therefore never confirms a denial.
 import { createPrivateKey, createPublicKey, hkdfSync, type KeyObject } from "node:crypto";
 import { CompactSign } from "jose/jws/compact/sign";
 import { canonicalJson, digestOf } from "../../../core/json/digest.ts";

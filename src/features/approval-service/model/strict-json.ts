@@ -1,11 +1,11 @@
-// JSON that every reader takes alike (I-JSON, RFC 7493): what people approve must be what the caller's own parser runs.
+// Parses JSON strictly (I-JSON, RFC 7493), so that people approve the same values that the caller's parser reads.
 
 import type { Json } from "../../../core/json/json.ts";
 import { jsonLimits, readJson } from "../../../core/json/read-json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
 
-/** In a wrapper, since a stranger's JSON could pass for a refusal. */
+/** Wrapped, because untrusted JSON could pass for a refusal. */
 export interface Read {
   readonly value: Json;
 }

@@ -1,4 +1,5 @@
-// The verb of the approval service. It is in no list of what people type, so only a caller's token leads to it.
+// The verb with which callers of the approval service request a signed approval statement.
+// It is in no list of typed commands, so only a caller's token can reach it.
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { digestOfText } from "../../../core/json/digest.ts";
@@ -7,7 +8,7 @@ import { approvalService, callerKey, statementVerb } from "../../../core/records
 import { type AnyAction, defineChange } from "../../../core/verbs/action.ts";
 import { field, word } from "../../../core/verbs/params.ts";
 
-/** The name by which the store finds a request again. */
+/** The name under which the store finds a request by its caller and idempotency key. */
 export const keyName = (caller: string, key: string): string => `${callerKey(caller)}/${digestOfText(key)}`;
 
 const verb = defineChange({

@@ -1,4 +1,4 @@
-// What the verbs about canaries are handed, for the person who typed them.
+// The port for the canary verbs, which acts for the person who typed the command.
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 

@@ -1,4 +1,4 @@
-// A report: a command that the bot types by itself as an account, and whose answer it posts.
+// Runs a scheduled report: executes its command as an account, and posts the answer.
 
 import { accountPerson } from "../../../core/account.ts";
 import type { AccountConfig, ReportConfig } from "../../../core/config/config.ts";
@@ -18,12 +18,15 @@ import { plainEvent } from "../../../dispatch/record.ts";
 import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 
-/** What an outage kept from coming still comes within this; nobody reads an older one as news. */
+/** A report that an outage delayed is still posted within this time. An older one is no longer news. */
 const lateMs = 3_600_000;
 /** The next one is a month away. */
 const monthlyLateMs = 24 * lateMs;
 
-/** Answer, record and the mark that it came are one transaction: a kill before it has it typed again, and after it nothing. */
+/**
+ * The answer, its audit record and the mark that it was posted are one transaction. After a crash before that, the
+ * command runs again.
+ */
 export async function runReport(
   handling: Handling,
   job: Job,
@@ -43,7 +46,7 @@ export async function runReport(
   return { againAt: next };
 }
 
-/** Right after a start the answer would only be that clusters are being read. One that is away is not waited for longer. */
+/** Right after a start, the answer would only say that clusters are being read. This waits a minute at most. */
 async function clustersRead({ clusters, clock }: Pick<Deps, "clusters" | "clock">, signal: AbortSignal): Promise<void> {
   const isCold = (): boolean =>
     clusters.all().some(({ name }) => clusters.get(name)?.overview({ kind: "cluster" }) === null);

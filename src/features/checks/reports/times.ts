@@ -1,4 +1,4 @@
-// When a report comes: at a time of the week or the month, by the clocks of its zone, each time once.
+// Computes when a scheduled report is due, weekly or monthly, in its time zone.
 import type { ReportConfig } from "../../../core/config/config.ts";
 import { noRequest } from "../../../core/ids.ts";
 import type { Job } from "../../../core/ports/store.ts";
@@ -34,7 +34,7 @@ export function timesAround(
   };
 }
 
-/** Named by its times too: after a change of them it is another job, and what the earlier one missed is nobody's. */
+/** The id includes the times. Changing them makes a new job, and what the old one missed is dropped. */
 export function reportJob(report: ReportConfig, now: number): Job {
   const { name, days, dayOfMonth, atMinute, timeZone } = report;
   const id = `report:${name}:${dayOfMonth === undefined ? days.join() : `day-${dayOfMonth}`}@${atMinute}@${timeZone}`;

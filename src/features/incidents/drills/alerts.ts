@@ -1,4 +1,4 @@
-// An alert that joined a drill opens no incident of its own. If it outlasts the drill, it moves to a real one.
+// Moves alerts that still fire after a drill to a real incident. An alert that joined a drill opens no incident.
 
 import { accountPerson } from "../../../core/account.ts";
 import { notice } from "../../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// The course of a drill: its incident opens once the fault is made, and each of the two ends the other.
+// Opens a drill's incident once its fault is injected, and ends each of the two when the other ends.
 
 import { numberAt } from "../../../core/json/json.ts";
 import type { Tx } from "../../../core/ports/store.ts";
@@ -15,7 +15,7 @@ import { openIncident } from "../model/open.ts";
 import { changeIncident, storeStep } from "../record/store-step.ts";
 import { handOverAlerts } from "./alerts.ts";
 
-/** Ends the fault before its time. */
+/** Ends the fault early if the drill has ended or a real incident is open on the service. */
 export async function steerDrill(deps: Deps, tx: Tx, timed: TimedChange): Promise<void> {
   if (timed.drill === undefined) return;
   const open = await ongoingIncidents(tx);
@@ -25,7 +25,7 @@ export async function steerDrill(deps: Deps, tx: Tx, timed: TimedChange): Promis
     await endEarly(deps, tx, timed, "A real incident is open on the service.");
 }
 
-/** True when no drill needs the timed change any more. */
+/** True when no drill needs the temporary change any more. */
 export async function followDrill(deps: Deps, timed: TimedChange): Promise<boolean> {
   const { incident: id } = timed;
   if (id === undefined) return !(await openDrill(deps, timed));

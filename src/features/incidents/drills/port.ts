@@ -1,4 +1,4 @@
-// What the verbs about drills are handed.
+// Implements the port through which verbs check, stop and list drills.
 
 import { fullName } from "../../../core/kube/kube.ts";
 import { type Incident, isOngoing } from "../../../core/records/incident.ts";
@@ -12,7 +12,7 @@ import type { Drills } from "../model/drills-port.ts";
 import { findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 
-/** `drills` looks at so many of the newest incidents. */
+/** `drills` searches this many of the newest incidents. */
 const searchedMost = 500;
 
 export function drillsPort(deps: Deps): Drills {

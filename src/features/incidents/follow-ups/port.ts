@@ -1,4 +1,4 @@
-// What the verbs about follow-ups are handed.
+// Implements the port through which verbs add, change and list the follow-ups of incidents.
 
 import type { PersonRef } from "../../../core/person.ts";
 import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";

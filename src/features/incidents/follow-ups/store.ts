@@ -1,4 +1,4 @@
-// Stores the change of a follow-up together with its jobs and messages.
+// Stores the change of an incident's follow-up together with its jobs and messages.
 
 import { noRequest } from "../../../core/ids.ts";
 import { notice } from "../../../core/messages/notice.ts";

@@ -49,7 +49,7 @@ export const syncTicket: TaskHandler = async ({ deps }, incident, job) => {
   }
 };
 
-/** This and the steps below answer how long the job waits. */
+/** This function and the steps below return how long the job waits, in milliseconds. */
 async function advance(work: Work): Promise<number> {
   const { deps, followUp, server, to } = work;
   const { sent } = work.filing;
@@ -85,7 +85,7 @@ async function send(work: Work): Promise<number> {
   const sending = { ...work, ...claimed, filing };
   const made = await server.tracker.create(ticketDraft(claimed, deps.inForce().incidents));
   if (made === "unknown") {
-    // One lost answer usually mends itself. If not, the owner is told, whatever they were told before.
+    // One lost answer usually resolves itself. If not, the owner is notified, even if they were before.
     if (work.filing.sent === null)
       await update(sending, ({ followUp }) => ({ followUp: { ...followUp, filing: { ...filing, trouble: null } } }));
     return work.filing.sent === null
@@ -130,7 +130,7 @@ function refused(work: Work, refusal: Refusal, sent = work.filing.sent): Promise
   return troubled(work, `${oneLine(refusal.message, 400)} The bot keeps trying.`, sent);
 }
 
-/** Lists and reminders show the trouble. The owner of a missing ticket is told once. */
+/** Lists and reminders show the problem. The owner of a missing ticket is notified once. */
 async function troubled(work: Work, says: string, sent = work.filing.sent): Promise<number> {
   const { deps, filing, server } = work;
   const now = deps.clock.now();

@@ -1,4 +1,4 @@
-// What alerts mean for an incident: its service, its severity, and a line of its timeline.
+// Derives an incident's service, severity, timeline entries and alert message from its alerts.
 
 import type { Attachment, Message, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
@@ -23,13 +23,13 @@ export function proposedSeverity({ severity: label }: FiredAlert, { severityLabe
 export function subjectOf(alert: FiredAlert): Pick<Incident, "title" | "service"> {
   const { cluster, unknownCluster, namespace, workload, name } = alert;
   if (cluster !== null) return { title: alertTitle(alert), service: { cluster, namespace, name: workload } };
-  // Such alerts meet by this title, so it has nothing that differs between them.
+  // Such alerts are grouped by this title, so it holds nothing that differs between them.
   const what = `${workload ?? name}${namespace === null ? "" : ` in ${namespace}`}`;
   const value = unknownCluster?.value ? ` (${unknownCluster.value})` : "";
   return { title: oneLine(`${what}, cluster unknown${value}`, titleMost), service: null };
 }
 
-/** The alert's query, unless it would be asked in a cluster that the alert is not of. */
+/** Returns the alert's query, or null if it would run in a cluster other than the alert's. */
 export function queryToPlot(alert: FiredAlert | null, service: Incident["service"]): string | null {
   if (alert === null || service === null) return null;
   return (alert.cluster ?? service.cluster) === service.cluster ? alert.query : null;
@@ -37,7 +37,10 @@ export function queryToPlot(alert: FiredAlert | null, service: Incident["service
 
 export type Rated = Pick<Incident, "severity" | "severityBy"> & { readonly alert: FiredAlert };
 
-/** `trusted` is empty for alerts that did not come by the webhook. Of equally bad ones, a trusted one counts, then the oldest. */
+/**
+ * Picks the most severe alert. On a tie a trusted one wins, then the oldest. `trusted` is empty for alerts that did not
+ * come by the webhook.
+ */
 export function worstOf(
   alerts: readonly FiredAlert[],
   config: IncidentsConfig,
@@ -57,7 +60,7 @@ export function worstOf(
 const rankOf = ({ severity, severityBy }: Omit<Rated, "alert">): number =>
   2 * severities.indexOf(severity) + Number(settingAlert(severityBy) === null && severityBy.kind !== "person");
 
-/** The name of the alert on whose word the severity rests now. */
+/** The name of the firing alert that set the severity, or null. */
 const settingAlert = (by: SeveritySource): string | null =>
   by.kind === "alert" && by.hasStopped !== true ? by.name : null;
 
@@ -69,7 +72,10 @@ export function withWorst(incident: Incident, worst: Rated, now: number): Incide
   return { incident: { ...next, ...worst, changedAt: now }, happened: [{ kind: "severity", text }] };
 }
 
-/** `own` have begun to fire about its own service. An alert of one name can fire once for each pod. */
+/**
+ * Counts the firing alerts that set the severity. `own` are new alerts about the incident's own service. One alert name
+ * can fire once for each pod.
+ */
 export function withSettingAlerts(before: Incident, after: Incident, own: readonly FiredAlert[]): Incident {
   const name = settingAlert(after.severityBy);
   if (name === null) return after;
@@ -77,7 +83,10 @@ export function withSettingAlerts(before: Incident, after: Incident, own: readon
   return { ...after, settingAlerts: earlier + own.filter((one) => one.name === name).length };
 }
 
-/** The severity stays. The powers go with the last alert that set it: that alert was the second word. */
+/**
+ * Handles alerts that stopped. The severity stays, but it stops relaxing rules when the last alert that set it ends,
+ * because that alert was the second confirmation.
+ */
 export function withoutAlerts(incident: Incident, ended: readonly Pick<FiredAlert, "name">[]): IncidentStep {
   const { severityBy, severity, id } = incident;
   const name = settingAlert(severityBy);

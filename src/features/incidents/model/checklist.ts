@@ -1,4 +1,5 @@
-// An incident's checklist. An item's button is its command, so whoever types that command ticks it too.
+// Chooses, ticks and renders an incident's checklist.
+// An item's button runs its command, so typing that command ticks the item too.
 
 import type { Message, Part } from "../../../core/messages/message.ts";
 import { bold, message } from "../../../core/messages/message.ts";

@@ -1,11 +1,11 @@
-// A drill's times against their targets, and how it stands.
+// Renders a drill's status, and its times against their targets.
 
 import { bold, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import { drillStages } from "../../../core/records/drill.ts";
 import { type Incident, isOngoing } from "../../../core/records/incident.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 
-/** One line for each stage. Only what people brought about can meet a target. */
+/** One line for each stage. Only what people achieved can meet a target. */
 export function drillTimes({ drill, declaredAt, acknowledgedAt }: Incident): readonly string[] {
   if (drill === undefined) return [];
   const { diagnosedAt, mendedAt, recoveredAt, targets } = drill;
@@ -22,7 +22,7 @@ export function drillTimes({ drill, declaredAt, acknowledgedAt }: Incident): rea
   });
 }
 
-/** Nothing of a real incident. */
+/** Returns no parts for a real incident. */
 export function drillParts(incident: Incident): readonly Piece[] {
   const { id, drill } = incident;
   if (drill === undefined) return [];

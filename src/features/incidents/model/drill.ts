@@ -1,4 +1,4 @@
-// What a drill's incident makes of its fault, and of what people do.
+// Updates a drill's incident from the state of its fault and from the changes that people propose.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { notice } from "../../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// What the verbs about drills are handed.
+// The port for the drill verbs: check, stop and list drills.
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { DrillsConfig } from "../../../core/records/drill.ts";

@@ -1,4 +1,4 @@
-// When an incident escalates, and when its people are reminded.
+// Computes when an incident escalates, and when its responders are reminded.
 import type { Incident, IncidentsConfig, Severity } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident.ts";
 import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
@@ -22,7 +22,9 @@ export function responseDue(from: number, severity: Severity, config: IncidentsC
   return Math.min(...mornings.filter((morning) => morning > from));
 }
 
-/** The first step is at once. The one after the last schedule tells everybody. null: there is no further step. */
+/**
+ * The first step is due at once. The step after the last schedule notifies everybody. Null if there is no further step.
+ */
 export function escalationDue(incident: Incident, config: IncidentsConfig): number | null {
   const { steps, at } = incident.escalation;
   if (!isOngoing(incident)) return null;

@@ -1,4 +1,4 @@
-// Time to acknowledge and to resolve, by service and month.
+// Computes and plots the median times to acknowledge and to resolve incidents, by service and month.
 
 import type { Picture } from "../../../core/messages/picture.ts";
 import { type Incident, serviceText } from "../../../core/records/incident.ts";
@@ -6,7 +6,7 @@ import { momentText } from "../../../core/time/zone.ts";
 
 export interface Times {
   readonly count: number;
-  /** Medians from the declaration; null where none got so far. */
+  /** Medians, counted from the declaration; null if no incident got that far. */
   readonly acknowledgeMs: number | null;
   readonly resolveMs: number | null;
 }
@@ -17,7 +17,7 @@ export interface Figure extends Times {
   readonly service: string;
 }
 
-/** A private one is in no total either: its times could be worked out from the others. */
+/** Private incidents are left out of totals too, because their times could be worked out from the others. */
 export const isCounted = ({ isDrill, isPrivate, state }: Incident): boolean =>
   !isDrill && !isPrivate && state !== "merged";
 

@@ -1,4 +1,4 @@
-// Follow-ups as verbs work with them. Dates are as people typed them.
+// The port through which verbs add, change and list incident follow-ups. Dates are passed as typed.
 
 import type { PersonRef } from "../../../core/person.ts";
 import type { FollowUpId } from "../../../core/records/follow-up.ts";

@@ -1,4 +1,4 @@
-// What each act of a person makes of an incident.
+// Applies a person's action, such as a role change or a resolve, to an incident.
 
 import type { Icon, Text } from "../../../core/messages/message.ts";
 import { code, person } from "../../../core/messages/message.ts";
@@ -38,7 +38,7 @@ export function actOn(incident: Incident, act: IncidentAct, occasion: Occasion):
       );
     }
     case "service": {
-      // Whoever set the severity meant the service of then: its powers do not move to another.
+      // The severity was set for the old service, so the rules that it relaxes do not carry over.
       const next: Incident = {
         ...incident,
         service: act.service,
@@ -77,7 +77,7 @@ export function actOn(incident: Incident, act: IncidentAct, occasion: Occasion):
   }
 }
 
-/** Another escalation path begins with its first schedule. */
+/** Restarts the escalation at its first schedule if the escalation path changed. */
 function withItsOnCall(next: Incident, before: Incident, { config, now }: Occasion): Incident {
   const isSame = schedulesFor(next, config).join() === schedulesFor(before, config).join();
   return isSame ? next : { ...next, escalation: { steps: 0, at: now } };
@@ -96,7 +96,7 @@ export function hasEnded({ id, mergedInto }: Incident): Refusal {
 const withWords = (sentence: string, words: string): string =>
   words === "" ? `${sentence}.` : `${sentence}: ${words}`;
 
-/** Stakeholders want to know this, so the channel is offered an update. */
+/** Builds a step that stakeholders should hear about, so its notice has a button to write an update. */
 function news(incident: Incident, happening: Happening, icon: Icon): IncidentStep {
   return { incident, happened: [happening], says: [notice(icon, [happening.text], [updateButton(incident)])] };
 }
@@ -149,7 +149,7 @@ function resolved(incident: Incident, words: string, { by, now, config }: Occasi
   };
 }
 
-/** Roles and the severity's powers do not come back: those who held them may be asleep. */
+/** Reopening restores neither the roles nor the severity's relaxed rules: those who held them may be asleep. */
 function reopened(incident: Incident, words: string, { by, now }: Occasion): IncidentStep | Refusal {
   if (incident.state === "merged") return hasEnded(incident);
   if (incident.state === "open")

@@ -1,4 +1,4 @@
-// Two incidents that are one: the first ends, and the second gets its people, alerts and timeline.
+// Merges two incidents: the first ends, and the second gets its people, alerts and timeline.
 
 import { notice } from "../../../core/messages/notice.ts";
 import type { Incident } from "../../../core/records/incident.ts";

@@ -1,4 +1,4 @@
-// A new incident, its channel's name, and whether another one is about the same.
+// Creates an incident, names its channel, and detects whether two incidents are about the same thing.
 
 import { accountPrefix } from "../../../core/account.ts";
 import type { Incident, Room, Service } from "../../../core/records/incident.ts";
@@ -39,14 +39,14 @@ export function openIncident(id: string, declared: Declared, { by, now, config }
   };
 }
 
-/** A bot can neither unarchive a channel nor make one private, so the incident moves. */
+/** Moves the incident to a new channel, because a bot can neither unarchive a channel nor make one private. */
 export function inNewRoom(incident: Incident, now: number): Incident {
   const { channelId } = incident.room;
   const formerChannels = [...incident.formerChannels, ...(channelId === null ? [] : [channelId])];
   return { ...incident, formerChannels, room: roomFor(incident, formerChannels.length + 1, now) };
 }
 
-/** Slack's admins see the names of private channels, so these tell nothing. */
+/** A private incident's channel name reveals nothing, because Slack's admins see the names of private channels. */
 function roomFor(
   of: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
   count: number,
@@ -61,7 +61,7 @@ function roomFor(
   return { wantedAt: now, name, channelId: null, fallback: null, topic: "", invited: [], isArchived: false };
 }
 
-/** Where the cluster could not say which service is meant, the titles tell. */
+/** Compares the services, and falls back on the titles if a service is not known. */
 export function isAboutTheSame(
   one: Pick<Incident, "title" | "service">,
   other: Pick<Incident, "title" | "service">,
@@ -75,7 +75,7 @@ export function isAboutTheSame(
   return one.title.toLowerCase() === other.title.toLowerCase() || mentions(one.title, b) || mentions(other.title, a);
 }
 
-/** The words that could be a target. */
+/** Returns the words of a title that could name a target. */
 export function namesIn(title: string): readonly string[] {
   return [...new Set(title.toLowerCase().match(/[a-z0-9](?:[a-z0-9.:/-]*[a-z0-9])?/g) ?? [])];
 }

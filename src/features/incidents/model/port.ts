@@ -18,7 +18,7 @@ export interface Declaration {
   readonly on: string | undefined;
   readonly severity: Severity | undefined;
   readonly isPrivate: boolean;
-  /** Also where an open incident is about the same. */
+  /** Declares a new incident even if an open one is about the same thing. */
   readonly isNew: boolean;
 }
 
@@ -49,9 +49,9 @@ export interface Incidents {
     what: { readonly text: string } | { readonly ts: string },
     asking: Asking,
   ): Promise<Incident | Refusal>;
-  /** Answers the channel that it is sent to. */
+  /** Returns the channel that the update is sent to. */
   sendUpdate(id: string | undefined, text: string, asking: Asking): Promise<string | Refusal>;
-  /** With that of the incidents merged into it. */
+  /** Includes the timelines of the incidents that were merged into it. */
   timeline(incident: Incident, limit: number): Promise<readonly TimelineEntry[]>;
   config(): IncidentsConfig;
 }

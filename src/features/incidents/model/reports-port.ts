@@ -1,4 +1,4 @@
-// Reports and figures of incidents, as verbs work with them.
+// The port through which verbs read, draft and save incident reports, and list incidents for statistics.
 
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Report, ReportVersion } from "../../../core/records/incident-report.ts";
@@ -14,10 +14,13 @@ export interface ShownReport {
 
 /** `id` is what the person typed. All refuse a private incident to those outside it, and first save edits of the canvas. */
 export interface IncidentReports {
-  /** Without a version: the newest, drafted again if nobody has edited it and the record has changed. */
+  /**
+   * Without a version, returns the newest. It is drafted again if nobody has edited it and the incident's record has
+   * changed.
+   */
   get(id: string | undefined, version: number | undefined, asking: Asking): Promise<ShownReport | Refusal>;
   versions(id: string | undefined, asking: Asking): Promise<readonly ReportVersion[] | Refusal>;
-  /** Also where people have edited it. Their versions stay. */
+  /** Drafts a new version even if people have edited the report. Their versions stay. */
   draft(id: string | undefined, asking: Asking): Promise<ShownReport | Refusal>;
   save(id: string | undefined, markdown: string, asking: Asking): Promise<ShownReport | Refusal>;
   /** The ongoing ones, and the newest that were declared since then. Private ones are among them: show only their ids. */

@@ -1,4 +1,4 @@
-// One step in an incident's life: what it is afterwards, and what its timeline and its channel are told.
+// Types for one step of an incident's lifecycle: the new state, the timeline entries and the channel messages.
 
 import type { Message } from "../../../core/messages/message.ts";
 import type { PersonRef } from "../../../core/person.ts";

@@ -1,4 +1,4 @@
-// An incident at a glance: the pinned summary, the announcement, the catch-up, and the draft of an update.
+// Renders an incident's pinned summary, announcement, catch-up message and draft update.
 
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, message, time } from "../../../core/messages/message.ts";
@@ -27,7 +27,7 @@ const line = (label: string, text: Text | string | null): readonly Part[] =>
     ? []
     : [{ kind: "text", text: [bold(`${label}:`), " ", ...(typeof text === "string" ? [text] : text)] }];
 
-/** It holds no "6 min ago", which would be wrong a minute later. */
+/** It shows no relative time such as "6 min ago", which would be wrong a minute later. */
 export function summaryMessage(incident: Incident, config: IncidentsConfig): Message {
   const { id, roles, startedAt, endedAt, alerts } = incident;
   const others = (["communications", "scribe"] as const).flatMap((role) =>
@@ -110,7 +110,7 @@ function footer({
   ];
 }
 
-/** For anybody. */
+/** The public announcement, which anybody may read. */
 export function announcement(incident: Incident): Message {
   if (incident.isPrivate) return notice("lock", [`${incident.id} is private.`]);
   const text = [bold(headline(incident)), " · ", roomSpan(incident), ` · Lead: ${leadName(incident)}`];
@@ -122,7 +122,7 @@ export function announcement(incident: Incident): Message {
   return { ...said, summary: `Incident ${incident.id}: ${headline(incident)}` };
 }
 
-/** For whoever takes over or comes late. */
+/** The findings, last update and open checklist items, for a person who takes over or joins late. */
 export function openWork(incident: Incident): readonly Part[] {
   const open = (incident.checklist?.items ?? [])
     .filter(({ tickedBy }) => tickedBy === undefined)

@@ -1,4 +1,5 @@
-// The work that follows from a change of an incident. Each task is a job of its own, so that none waits for another.
+// Works out which jobs follow from a change of an incident.
+// Each task is its own job, so that none waits for another.
 
 import { noRequest } from "../../../core/ids.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
@@ -41,7 +42,7 @@ function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<I
     diagnose: when(canPost, evidenceKey(incident)),
     alert: when(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
     escalate: at(escalationDue(incident, config), String(incident.escalation.steps)),
-    // Whenever the people with a role are needed: at news, at an alert, and at a reminder.
+    // Due whenever the people with a role are needed: after a change, an alert or a reminder.
     roles: when(
       isOngoing(incident) && Object.keys(incident.roles).length > 0,
       `${incident.changedAt} ${incident.alerts.all} ${incident.remindedAt}`,

@@ -1,4 +1,4 @@
-// The small parts that messages about incidents are made of.
+// Shared buttons, notices and text formats for incident messages.
 
 import type { Button, Icon, Message, Span } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
@@ -41,7 +41,7 @@ export function topicOf(incident: Incident): string {
   return `${headline(incident)} · Lead: ${leadName(incident)}`;
 }
 
-/** Seconds count only in the first minute. */
+/** Formats a duration. Seconds are shown only in the first minute. */
 export const lengthText = (ms: number): string => durationText(ms < 60_000 ? ms : Math.floor(ms / 60_000) * 60_000);
 
 export function entryText({ kind, by, text, editedAt, isDeleted }: TimelineEntry): string {

@@ -1,4 +1,4 @@
-// The cluster labels and aliases by which alerts are read, from the webhook and from Alertmanager's list alike.
+// Lists the cluster labels and aliases that map alerts to clusters, for the webhook and Alertmanager's list.
 import type { ClusterScope } from "../../../core/config/cluster-scope.ts";
 import { webhookSenders } from "../../../core/config/cluster-settings.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

@@ -1,4 +1,4 @@
-// What is bound to an incident: grants and silences that end with it, and requests that it relaxes.
+// Ties grants and silences to the incident they end with, and rechecks requests that an incident relaxes.
 
 import { asksAboutIncidents } from "../../../approvals/policy/match-incident.ts";
 import { noRequest } from "../../../core/ids.ts";

@@ -1,4 +1,4 @@
-// Which incident is meant, and who may know of it.
+// Finds the incident that a command refers to, and checks whether a person may see it.
 
 import type { Channel } from "../../../core/ports/people.ts";
 import type { Incident } from "../../../core/records/incident.ts";
@@ -15,7 +15,7 @@ export function noSuchIncident(id: string): Refusal {
   return refuse("no-such-incident", `There is no incident ${id}.`, "List of incidents: `/ops incidents`");
 }
 
-/** Events in other channels than the bot's own cost no look into the store. */
+/** Events in channels other than the bot's own cause no store read. */
 export async function incidentIn(
   { store }: Pick<Deps, "store">,
   channelId: string,
@@ -33,7 +33,7 @@ export async function findIncident(deps: Deps, typed: string | undefined, asking
   return refuse("private-incident", `${id} is private.`, "Type this in its channel. A member can invite you.");
 }
 
-/** To change it. Words that were typed in the channel of one incident never land in another by mistake. */
+/** Finds an incident to change. Refuses in another incident's channel, so that text never lands in the wrong one. */
 export async function findToChange(deps: Deps, typed: string | undefined, asking: Asking): Promise<Incident | Refusal> {
   const here = asking.incident?.id;
   if (typed === undefined || here === undefined || typed === here) return findIncident(deps, typed, asking);

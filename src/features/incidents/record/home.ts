@@ -1,4 +1,4 @@
-// Incidents in App Home: the button that declares one, and those that are open.
+// Renders the incidents part of App Home: the open incidents and the button that declares one.
 
 import type { Part } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";

@@ -1,4 +1,4 @@
-// Queries in an incident's channel: all see the answer, the timeline notes them, and they tick the checklist.
+// Records queries typed in an incident's channel in its timeline and checklist, and decides which are shared.
 
 import type { Message } from "../../../core/messages/message.ts";
 import { message } from "../../../core/messages/message.ts";
@@ -19,7 +19,7 @@ import { ticked } from "../model/checklist.ts";
 import type { Happening } from "../model/step.ts";
 import { changeIncident } from "./store-step.ts";
 
-/** That a log has no such line is news in an incident, and no mistake of the asker. */
+/** In an incident, "no such log line" is a finding, not a mistake by the requester. */
 export function asFinding(answer: Message | Refusal, { incident }: Asking): Message | Refusal {
   if (incident === undefined || !isRefusal(answer) || answer.code !== "no-logs") return answer;
   return message(answer.message, [
@@ -28,7 +28,7 @@ export function asFinding(answer: Message | Refusal, { incident }: Asking): Mess
   ]);
 }
 
-/** Nobody waits for it: a read is answered even while the store is away. */
+/** Runs in the background, so a read is answered even while the store is down. */
 export function noteQuery(
   deps: Deps,
   { person, incident, message: typedIn }: Asking,

@@ -1,4 +1,4 @@
-// Requests, votes and results enter the timeline in the transaction that records them.
+// Adds requests, votes and results to an incident's timeline, in the transaction that records them.
 
 import { isDeepStrictEqual } from "node:util";
 import { Names } from "../../../audit/told/say.ts";

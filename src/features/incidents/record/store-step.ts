@@ -1,4 +1,4 @@
-// Stores a step of an incident with all that follows from it: audit records, timeline, messages and jobs, or none of them.
+// Stores a change of an incident with its audit records, timeline entries, messages and jobs, atomically.
 
 import type { Person } from "../../../core/person.ts";
 import { refOf } from "../../../core/person.ts";

@@ -1,4 +1,4 @@
-// The report in the channel's canvas. Writing replaces all of it, so the bot first saves what people wrote there.
+// Syncs an incident report with the channel's canvas. A write replaces it, so people's edits are saved first.
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { TryLater } from "../../../core/ports/rooms.ts";
@@ -67,7 +67,7 @@ export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal 
   return isRefusal(done) ? done : null;
 }
 
-/** For those who go on without the canvas. Answers a warning, or "". */
+/** For callers that can go on without the canvas. Returns a warning, or "". */
 export async function trySaveCanvas(deps: Deps, incident: Incident): Promise<string> {
   if (canvasOf(incident) === undefined) return "";
   const warning = "The bot could not read the canvas, so edits made there may be missing.";

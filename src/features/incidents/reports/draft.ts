@@ -1,4 +1,4 @@
-// Keeps the draft in step with the record until people edit it.
+// Keeps the draft of an incident report up to date until people edit it.
 
 import type { Person } from "../../../core/person.ts";
 import type { Incident } from "../../../core/records/incident.ts";

@@ -1,4 +1,4 @@
-// Reads what a report is drafted from: timelines, requests and metrics.
+// Reads the timelines, requests and metrics from which an incident report is drafted.
 
 import { stateOf } from "../../../changes/render/request.ts";
 import { askerName } from "../../../core/records/agent.ts";

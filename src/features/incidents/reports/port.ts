@@ -1,4 +1,4 @@
-// What the verbs about reports and figures are handed.
+// Implements the port through which verbs read, draft and save incident reports, and list incidents for figures.
 
 import { notice } from "../../../core/messages/notice.ts";
 import type { Person } from "../../../core/person.ts";

@@ -1,4 +1,4 @@
-// Posts the report in the incident's channel: when it is resolved, and before the channel is archived.
+// Posts an incident's report in its channel on resolution, and again before the channel is archived.
 
 import { code, type Message } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";

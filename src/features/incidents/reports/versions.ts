@@ -1,4 +1,4 @@
-// Stores a version of a report together with its audit record.
+// Stores a version of an incident report together with its audit record.
 import { hash } from "node:crypto";
 import { type Person, refOf } from "../../../core/person.ts";
 import type { IncidentReads } from "../../../core/ports/incidents.ts";

@@ -1,4 +1,4 @@
-// The CronJobs that read a dataset, and those that its quarantine holds.
+// Reads the CronJobs that consume a dataset, and those that its quarantine holds.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import { textAt } from "../../../core/json/json.ts";
@@ -14,16 +14,16 @@ import type { Dataset } from "./port.ts";
 export interface Consumed {
   readonly dataset: Dataset;
   readonly consumers: readonly Live[];
-  /** For the card: what may read the dataset and is not among them. */
+  /** Notes for the card on CronJobs that may read the dataset but are not in `consumers`. */
   readonly notes: readonly string[];
 }
 
-/** Its value is the dataset's namespace. */
+/** The label that marks a consumer of the dataset. Its value is the dataset's namespace. */
 export const consumerLabel = ({ name }: ObjectRef): string => `consumes.countersign.dev/${name}`;
 
 const mostConsumers = 50;
 
-/** Those with the label, in every namespace that the person may list. */
+/** Lists the CronJobs with the consumer label, in every namespace that the person may list. */
 export async function readConsumers(clusters: Clusters, dataset: Dataset): Promise<Consumed | Refusal> {
   const { ref } = dataset;
   const cluster = clusterOf(clusters, ref.cluster);
@@ -50,7 +50,10 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
   return { dataset, consumers, notes: [...gaps.map((gap) => `Consumers may be missing. Not read: ${gap}`), ...others] };
 }
 
-/** Also those that have lost their label. One that can't be read refuses it all, or it would stay suspended for good. */
+/**
+ * Reads the held CronJobs, even those that lost their label. Refuses if one can't be read, since it would stay
+ * suspended for good.
+ */
 export async function readHeld(clusters: Clusters, dataset: Dataset): Promise<readonly Live[] | Refusal> {
   const cluster = clusterOf(clusters, dataset.ref.cluster);
   if (isRefusal(cluster)) return cluster;

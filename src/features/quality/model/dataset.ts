@@ -1,4 +1,4 @@
-// A dataset is the CronJob that validates it. Its labels and annotations say the rest.
+// Reads a dataset, which is the CronJob that validates it, and the labels and annotations that configure it.
 import { at, textAt } from "../../../core/json/json.ts";
 import { fullName, type Locator, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
@@ -20,7 +20,7 @@ export const shortName = ({ namespace, name }: Pick<Locator, "namespace" | "name
 export const annotationOf = ({ object }: Dataset, key: string): string =>
   textAt(object, "metadata", "annotations", key);
 
-/** Whatever the annotation holds. */
+/** True if the annotation exists, whatever its value. */
 export const isQuarantined = ({ object }: Dataset): boolean =>
   at(object, "metadata", "annotations", quarantinedAnnotation) !== undefined;
 

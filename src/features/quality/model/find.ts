@@ -1,4 +1,4 @@
-// The datasets of a place, each with its validations and its gate, as far as the person may read them.
+// Finds the datasets in a scope that the person may read, each with its validations and quality gate.
 
 import { severalAtOnce } from "../../../core/async/several-at-once.ts";
 import type { Ports } from "../../../core/ports/index.ts";

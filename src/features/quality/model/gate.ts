@@ -1,4 +1,4 @@
-// Whether a dataset's gate is open. Only a fresh validation that has passed opens it. Pure.
+// Decides whether a dataset's quality gate is open. Only a recent validation that passed opens it. Pure.
 import { textAt } from "../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -13,7 +13,7 @@ export const states = ["quarantined", "failed", "no result", "stale", "unknown",
 export type State = (typeof states)[number];
 
 export interface Gate {
-  /** Open only as `passed`. */
+  /** The gate is open only in the state `passed`. */
   readonly state: State;
   /** Whole sentences, without the names of checks. */
   readonly says: string;

@@ -1,4 +1,5 @@
-// What a quarantine holds. Both sides keep a list, so that a release restores just what the quarantine changed.
+// Tracks which CronJobs a dataset's quarantine suspends, in annotations.
+// Both sides keep a list, so that a release restores only what the quarantine changed.
 
 import { boundTo, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
@@ -19,7 +20,7 @@ export const heldByAnnotation = "countersign.dev/held-by";
 
 export const patchCronJobs: readonly AccessRule[] = [{ group: "batch", resource: "cronjobs", verbs: ["patch"] }];
 
-/** Whoever may annotate must not put a flag or a path into somebody else's command. */
+/** Somebody who may annotate must not be able to put a flag or a path into another person's command. */
 const plainName = /^[a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,62}$/;
 
 const namesIn = (live: Live, key: string): readonly string[] =>
@@ -32,7 +33,7 @@ export const heldNames = (dataset: Live): readonly string[] => namesIn(dataset, 
 export const holdersOf = (consumer: Live): readonly string[] => namesIn(consumer, heldByAnnotation);
 export const isSuspended = ({ object }: Live): boolean => at(object, "spec", "suspend") === true;
 
-/** null takes the annotation away. */
+/** Formats the list for an annotation. Returns null for an empty list, which removes the annotation. */
 export const listText = (names: readonly string[]): string | null => [...new Set(names)].sort().join(",") || null;
 
 export interface Edit {
@@ -60,7 +61,10 @@ export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goa
   };
 }
 
-/** A Job that is started by hand would get around the hold. An earlier step of a run may end it. */
+/**
+ * Refuses to start a held CronJob by hand, which would bypass the hold. A runbook step that is planned ahead passes,
+ * because an earlier step may end the hold.
+ */
 export function whyHeld(cronJob: Live, { isAhead }: Asking): Refusal | null {
   const [holder] = holdersOf(cronJob);
   if (holder === undefined || !isSuspended(cronJob) || isAhead === true) return null;

@@ -1,4 +1,4 @@
-// The scores of datasets over time.
+// Plots the quality scores of datasets over time.
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
 import { shortName } from "./dataset.ts";

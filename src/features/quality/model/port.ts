@@ -1,4 +1,4 @@
-// The validations of datasets, as one person may read them.
+// The port that reads the validation results of datasets with one person's rights.
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Validation } from "../../../core/records/quality.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -10,7 +10,7 @@ export interface Dataset {
 }
 
 export interface Validations {
-  /** Newest first: those whose Jobs are there, and those that were kept. */
+  /** Newest first: results whose Jobs still exist, and stored results. */
   readonly ended: readonly Validation[];
   /** A Job that has not ended, and is no older than all of these. */
   readonly running: string | null;
@@ -18,11 +18,11 @@ export interface Validations {
 
 export interface Datasets {
   /**
-   * Reads the logs of Jobs that nobody has read yet, and keeps their results. Refused where the policy or the cluster would not
-   * let the person read those logs, also for results that were kept.
+   * Reads the logs of Jobs that nobody has read yet, and stores their results. Refuses if the policy or the cluster
+   * would not let the person read those logs, even for stored results.
    */
   validations(dataset: Dataset): Promise<Validations | Refusal>;
-  /** Whether the result of a Job of this name could be read; null if so. */
+  /** Returns null if the result of a Job of this name could be read. */
   whyUnreadable(dataset: ObjectRef, job: string): Promise<Refusal | null>;
 }
 

@@ -1,4 +1,4 @@
-// The result of one Job that has ended, from the log of its last pod.
+// Reads the result of a finished validation Job from the log of its last pod.
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
@@ -18,7 +18,7 @@ export const createdAt = (object: KubeObject): number =>
 export interface Reading {
   readonly cluster: Cluster;
   readonly format: Format;
-  /** The policy's word on the log of this pod. */
+  /** Returns the policy's refusal to read this pod's log, or null. */
   readonly whyNot: (pod: ObjectRef) => Refusal | null;
 }
 

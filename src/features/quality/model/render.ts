@@ -1,4 +1,4 @@
-// The answer of `quality`: a table and a plot of the scores, then what is wrong with its way out.
+// Renders the answer of `quality`: a table and a plot of the scores, then each problem with its buttons.
 import { typedName } from "../../../core/kube/kube.ts";
 import {
   type Button,

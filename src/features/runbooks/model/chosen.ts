@@ -1,4 +1,4 @@
-// Which runbook, run or schedule somebody's words mean.
+// Parses the arguments that name a runbook and its values, a run or a schedule.
 
 import { parseRequestId } from "../../../core/ids.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -47,7 +47,7 @@ export function whyNoPlace({ cluster, namespace }: Pick<Said, "cluster" | "names
   );
 }
 
-/** A value reaches to the next `key=`. */
+/** Parses `key=value` pairs. A value extends to the next `key=`. */
 export function pairsIn(text: string, { name }: Runbook): ReadonlyMap<string, string> | Refusal {
   const pairs = new Map<string, string>();
   const hint = `Its parameters: \`/ops runbooks ${name}\``;

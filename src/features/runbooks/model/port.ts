@@ -15,27 +15,30 @@ export interface Procedures {
   /** As they are accepted now. */
   runbooks(): readonly Runbook[];
   calendars(): readonly Calendar[];
-  /** Every step with what it would do now, read as the account. Changes nothing. */
+  /** Dry-runs every step as the runbook's account, to show what it would do now. Changes nothing. */
   rehearse(runbook: Runbook, values: Readonly<Record<string, string>>, asking: Asking): Promise<Rehearsed | Refusal>;
-  /** Steps that a verb has put together. The asker must be able to request each, and they run as the account of schedules. */
+  /**
+   * Dry-runs steps that a verb has put together. The requester must be able to request each. They run as the account of
+   * schedules.
+   */
   rehearseCommands(title: string, steps: readonly TypedStep[], asking: Asking): Promise<Rehearsed | Refusal>;
   rehearseSchedule(repeat: Repeat, asking: Asking): Promise<Rehearsed | Refusal>;
   readonly runs: Pick<RunReads, "get" | "list">;
   /** With the output of Jobs only where this person may read logs. */
   results(run: string, person: Person): Promise<readonly StepResult[]>;
   readonly schedules: ScheduleReads;
-  /** These three are for the requester and for whoever could approve. `step` counts from 1. */
+  /** Only the requester and eligible approvers may call these three. `step` counts from 1. */
   confirm(run: string, by: Person, step: number | null): Promise<Run | Refusal>;
   stop(run: string, by: Person): Promise<Run | Refusal>;
   unschedule(id: RequestId, by: Person): Promise<Schedule | Refusal>;
 }
 
-/** A failure stops the run. */
+/** A command as a step of a run. Its failure stops the run. */
 export interface TypedStep {
   readonly name: string;
   readonly role: "step" | "finally";
   readonly command: string;
-  /** In place of the channel's. */
+  /** Overrides the channel's default cluster. */
   readonly cluster: string;
   readonly timeoutMs: number;
 }

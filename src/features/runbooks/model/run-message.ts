@@ -1,4 +1,4 @@
-// The living message of a run.
+// Renders the status message of a runbook run, which is updated as the run goes on.
 
 import { stepTitle } from "../../../changes/procedure.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// What only runbooks do, and nobody types: create an object from a template, and ask for an approval in the middle.
+// Verbs that only runbooks use: create an object from a template, and ask for an approval between steps.
 
 import { draft, spoken } from "../../../changes/drafts/change.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
@@ -13,7 +13,7 @@ import { field, flag } from "../../../core/verbs/params.ts";
 import { hasEnd } from "../../../kubernetes/completion.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 
-/** The run ends the watching at the step's own deadline. */
+/** An upper bound. The run stops watching at the step's own deadline. */
 const createdWithinMs = 25 * 3_600_000;
 
 export const createStep = defineChange({

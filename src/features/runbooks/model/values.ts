@@ -1,4 +1,4 @@
-// What was given for a runbook's parameters → the values of a run.
+// Validates the values given for a runbook's parameters, and fills in the defaults.
 
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { canonicalValue, whyWrong } from "../../../core/runbooks/parameter.ts";
@@ -8,7 +8,10 @@ import { nearest } from "../../../core/text/nearest.ts";
 type Declared = Pick<Runbook, "name" | "parameters">;
 type Given = ReadonlyMap<string, string>;
 
-/** A value for every parameter. `missing-argument` means that all that was given is right: a form can ask for the rest. */
+/**
+ * Returns a value for every parameter. `missing-argument` means that all given values are valid, so a form can ask for
+ * the rest.
+ */
 export function readValues(
   runbook: Declared,
   typed: Readonly<Record<string, string>>,
@@ -41,7 +44,7 @@ function unknownKey(runbook: Declared, given: Given, key: string): Refusal {
   return refuse("bad-argument", says, `Did you mean ${near}? ${hint(runbook, meant)}`);
 }
 
-/** The whole command: with what was right, and an example for what was wrong or missing. */
+/** Suggests the whole command, with the valid values kept and an example for each wrong or missing one. */
 function hint({ name, parameters }: Declared, given: Given): string {
   const pairs = parameters.flatMap((parameter) => {
     const text = given.get(parameter.name);

@@ -1,4 +1,4 @@
-// Runs in the stand-in of DataOS. They move on each time somebody looks, so that no test waits for a clock.
+// Simulates runs in the fake DataOS. They advance on each read, so that no test waits for a clock.
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { replicasPath } from "../resource.ts";
 import { failedLog } from "./seed.ts";
@@ -7,7 +7,7 @@ export interface Run {
   status: string;
   readonly number: number;
   readonly started: string;
-  /** Until it ends; Infinity for a stream. */
+  /** The reads left until it ends; Infinity for a stream. */
   looksLeft: number;
   readonly ends: string;
 }
@@ -18,14 +18,14 @@ export interface Kept {
   generation: number;
   status: string;
   run: Run | null;
-  /** Of a cluster: those that run. */
+  /** For a cluster: the number of running replicas. */
   replicas: number;
 }
 
 export const wantedReplicas = ({ resource }: Pick<Kept, "resource">): number =>
   numberAt(resource, 0, ...(replicasPath(resource) ?? []));
 
-/** One step towards what is wanted. */
+/** Advances one step towards the desired state. */
 export function moveOn(kept: Kept): void {
   if (kept.status === "pending") kept.status = "active";
   kept.replicas +=

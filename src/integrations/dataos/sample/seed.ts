@@ -1,4 +1,4 @@
-// What the stand-in of DataOS holds at first: a nightly workflow that failed, one that runs, one that is paused, and a small cluster.
+// The initial resources of the fake DataOS: a failed, a running and a paused workflow, and a small cluster.
 import type { JsonObject } from "../../../core/json/json.ts";
 
 const job = (name: string, title: string, dependencies: readonly string[] = []): JsonObject => ({

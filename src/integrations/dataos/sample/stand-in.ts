@@ -1,4 +1,5 @@
-// Stands in for Poros and Heimdall, at the endpoints that docs/integrations/dataos.md lists. It keeps resources and runs them.
+// A fake Poros and Heimdall, at the endpoints that docs/integrations/dataos.md lists. It stores resources and runs
+// them.
 import { at, isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { StandIn, StandInAnswer, StandInCall } from "../../system/stand-in.ts";
 import { hasWorkspace, isName, refText, types } from "../ref.ts";

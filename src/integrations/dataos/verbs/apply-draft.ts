@@ -1,4 +1,4 @@
-// The plan of `dataos apply`: every field that changes, with secret values hidden.
+// Builds the plan of `dataos apply`: every field that changes, with secret values hidden.
 
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type Json, type JsonObject, numberAt } from "../../../core/json/json.ts";
@@ -15,7 +15,7 @@ import { alreadySo, byTheBot, risk, sizeRisks } from "./parts.ts";
 interface Facts {
   readonly ref: Ref;
   readonly live: JsonObject | null;
-  /** As it is to be sent. */
+  /** The resource as it will be sent. */
   readonly resource: JsonObject;
   readonly user: string | null;
   readonly longestRunMs: number;
@@ -82,7 +82,9 @@ const touches = (paths: readonly string[], field: RegExp): boolean => paths.some
 const sizeOf = (cluster: Json): number => numberAt(cluster, 0, ...(replicasPath(cluster) ?? []));
 const cronSizes = (cluster: Json) => scalingCronsOf(cluster).map((one) => numberAt(one, Infinity, "replicas"));
 
-/** Of clusters and their crons, services, workers and autoscalers, also inside a bundle. */
+/**
+ * Returns the highest replica count of clusters, their crons, services, workers and autoscalers, also inside a bundle.
+ */
 const mostPods = (resource: Json): number =>
   leavesOf(resource)
     .filter(([path]) => /\.(replicas|(min|max)Replicas|instanceCount|maxInstanceCount)$/i.test(path))

@@ -1,4 +1,4 @@
-// `dataos apply`: one resource is created or replaced from its manifest, which is checked before DataOS is asked anything about it.
+// `dataos apply`: creates or replaces one resource from its manifest, which is validated before DataOS is called.
 
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { ManifestDocument } from "../../../core/ports/manifests.ts";
@@ -64,7 +64,7 @@ export const apply: AnyAction = {
   settle: (typed) => ({ ...typed, workspace: typed.workspace || "public" }),
 };
 
-/** The reader quotes what it can't read, and knows only Kubernetes' secrets. */
+/** The YAML reader quotes what it can't parse, and recognizes only Kubernetes secrets. */
 function withoutItsValues(refusal: Refusal, manifest: string): Refusal {
   if (refusal.code !== "bad-yaml" || !looksSecret(manifest)) return refusal;
   const line = /\bline (\d+)/i.exec(refusal.message)?.[1];
@@ -81,7 +81,7 @@ function onlyOne([first, ...others]: readonly ManifestDocument[]): JsonObject | 
     );
   if (first.content.apiVersion !== undefined)
     return refuse("bad-argument", "This manifest is for Kubernetes, not for DataOS.", "Type `/ops apply`");
-  // YAML reads 0123 as 83 and no as false. Numbers and switches are told without their values, which may be secrets.
+  // YAML reads 0123 as 83 and no as false. Such fields are reported without their values, which may be secrets.
   const doubtful = (first.readAs ?? []).map(
     ({ field }) => `${field}: YAML would change this value; quote it, or write it plainly`,
   );

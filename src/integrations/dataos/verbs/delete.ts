@@ -1,4 +1,4 @@
-// `dataos delete`: a resource is removed, unless DataOS finds that another depends on it.
+// `dataos delete`: deletes a resource, unless DataOS finds that another depends on it.
 import { isRefusal } from "../../../core/refusal.ts";
 import { refParams, refText, refWords } from "../ref.ts";
 import { fingerprintOf, wordAt } from "../resource.ts";

@@ -1,4 +1,4 @@
-// `dataos get` and `dataos details`: resources in the columns of dataos-ctl, and one as YAML.
+// `dataos get` lists resources in the columns of dataos-ctl, and `dataos details` shows one as YAML.
 import { type JsonObject, listAt } from "../../../core/json/json.ts";
 import { code, type Message, message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal } from "../../../core/refusal.ts";

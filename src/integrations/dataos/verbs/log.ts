@@ -1,4 +1,4 @@
-// `dataos log`: the last lines of a resource's nodes.
+// `dataos log`: shows the last log lines of a resource's nodes.
 import { message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
@@ -35,7 +35,7 @@ export const log = spelled(
       const query = { tailLines: String(tailLines), ...(node && { node }), ...(container && { container }) };
       const logs = await readLogs(dataos.api, one.ref, query);
       if (isRefusal(logs)) return logs;
-      // The names of these parameters are inferred, so the answer is held to them here.
+      // The names of these query parameters are inferred, so the answer is filtered here too.
       const asked = logs.filter((of) => (node ?? of.node) === of.node && (container ?? of.container) === of.container);
       return { ref: one.ref, logs: asked, tailLines };
     },

@@ -1,4 +1,4 @@
-// What the verbs on resources share: who asks, which resource is meant, and the plan of a change to one field.
+// Shared code of the DataOS verbs: looks up the user and the resource, and plans a change to one field.
 
 import type { Json, JsonObject } from "../../../core/json/json.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
@@ -29,7 +29,7 @@ export async function found(
   return isRefusal(live) ? live : { ref, live };
 }
 
-/** Rules see one spelling of a resource, however it was named: `args: { workspace: finance }` holds for -i too. */
+/** Normalizes how a resource is named, so that a rule with `args: { workspace: finance }` holds for -i too. */
 export function spelled(wanted: Wanted, action: AnyAction): AnyAction {
   return {
     ...action,
@@ -64,7 +64,7 @@ interface Edit {
   readonly path: readonly string[];
   /** null takes the field out. */
   readonly value: Json;
-  /** For the card: what it is called, what it was and what it will be. */
+  /** For the card: the field's name, its old value and its new value. */
   readonly shown: readonly [string, Json, Json];
 }
 
@@ -89,7 +89,7 @@ export function edited(
   };
 }
 
-/** A step that is only rehearsed is planned whatever is so today. */
+/** In a dry run, a step is planned even if it would change nothing today. */
 export function alreadySo({ isAhead }: Asking, says: string, hint: string): Refusal | null {
   return isAhead === true ? null : refuse("already-so", says, hint);
 }

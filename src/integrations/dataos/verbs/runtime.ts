@@ -1,4 +1,4 @@
-// `dataos runtime`: the jobs, the last run and the nodes of a resource, in the tables of dataos-ctl.
+// `dataos runtime`: shows the jobs, the last run and the nodes of a resource, in the tables of dataos-ctl.
 import { listAt, mapAt } from "../../../core/json/json.ts";
 import { code, message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `dataos scale`: the replicas of a query cluster.
+// `dataos scale`: sets the replicas of a query cluster.
 
 import { costLines, costOfPods, type Requested } from "../../../core/config/prices.ts";
 import { type JsonObject, mapAt, numberAt } from "../../../core/json/json.ts";
@@ -54,7 +54,7 @@ export const scale = spelled(
         );
       const same = now === to ? alreadySo(asking, `${has} already.`, look) : null;
       if (same !== null) return same;
-      // A way back is rehearsed before its way there was gone.
+      // The dry run of an undo step happens before the step that it undoes.
       const from = asking.isAhead ? (expected ?? now) : now;
       if (from !== (expected ?? from))
         return refuse(
@@ -78,7 +78,7 @@ export const scale = spelled(
   }),
 );
 
-/** By one replica. As in Kubernetes, a limit without a request is the request. */
+/** Returns what one replica requests. As in Kubernetes, a limit without a request is the request. */
 function requestedIn(resources: JsonObject): Requested {
   const requests = { ...mapAt(resources, "limits"), ...mapAt(resources, "requests") };
   const of = (resource: string) => requestOf({ spec: { containers: [{ resources: { requests } }] } }, resource);

@@ -1,4 +1,4 @@
-// `dataos scaling`: one scaling cron of a cluster is added, changed or removed.
+// `dataos scaling`: adds, changes or removes one scaling cron of a cluster.
 import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";

@@ -1,4 +1,4 @@
-// `dataos schedule`: when DataOS runs a workflow.
+// `dataos schedule`: sets when DataOS runs a workflow.
 import { mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { cronParam, nextText, scheduleOf, schedulePath, zoneIn, zoneParam } from "../cron.ts";
@@ -49,7 +49,7 @@ export const schedule = spelled(
           old === undefined
             ? { kind: "none", because: "It had no schedule. To stop the runs, pause the workflow." }
             : { kind: "command", invocation, says: `Schedule it at ${from} again` },
-        // Whoever may not run it must not have DataOS run it.
+        // A person who may not run the workflow must not schedule it either.
         plan: { alsoDecidedAs: { verb: "dataos run", args: refArgs(ref) } },
       };
     },

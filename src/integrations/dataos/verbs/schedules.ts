@@ -1,4 +1,4 @@
-// `dataos schedules`: what DataOS does by itself in a workspace, and when next.
+// `dataos schedules`: lists the workflow schedules and cluster crons of a workspace, with their next times.
 import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { code, message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal } from "../../../core/refusal.ts";

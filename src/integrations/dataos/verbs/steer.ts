@@ -1,4 +1,4 @@
-// `dataos run`, `pause`, `resume` and `stop`: the runs of a workflow.
+// `dataos run`, `pause`, `resume` and `stop`: control the runs of a workflow.
 
 import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";

@@ -1,4 +1,5 @@
-// Lets only approved writes of Helm through. Helm stores a revision before it applies it, so that write is where both are compared.
+// Lets only Helm's approved writes through to the cluster.
+// Helm stores a revision before it applies it, so that write is compared with the approved change.
 
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { accessOfRead } from "../../../core/kube/call-access.ts";
@@ -56,7 +57,7 @@ async function whyNotRevision({ api, change, key, whyNotSend }: Approved, secret
     return "the manifests, hooks or values are not the approved ones";
   const history = await historyOf(api, change);
   if (isRefusal(history)) return history.message;
-  // Whoever comes between this read and the write takes the Secret's name, and the server refuses the second.
+  // A writer between this read and the write takes the Secret's name, so the server rejects the second write.
   return history[0]?.uid === change.from.uid && !isPending(history[0].status) ? whyNotSend() : moved(change);
 }
 

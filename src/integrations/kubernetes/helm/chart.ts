@@ -1,4 +1,4 @@
-// The chart that a release stores, as files that Helm can load again.
+// Turns the chart stored in a Helm release back into files that Helm can load.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { parsed } from "../request.ts";

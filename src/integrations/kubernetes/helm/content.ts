@@ -1,4 +1,4 @@
-// Takes a release apart into objects, hooks and values, and learns its secrets so that they can be hidden.
+// Splits a Helm release into objects, hooks and values, and collects its secrets so that they can be hidden.
 
 import { createHmac } from "node:crypto";
 import { timeSlices } from "../../../core/async/turns.ts";
@@ -67,7 +67,7 @@ async function objectsIn(text: string, { manifests, known, key }: Unpacking): Pr
     return objects.map((object) => tagSecret(object, key));
   }
   if (documents.code === "empty-manifest") return [];
-  // The parser's own words may quote a secret.
+  // The parser's message may quote a secret.
   const line = /\bline \d+/i.exec(documents.message)?.[0];
   return refuse(
     documents.code,

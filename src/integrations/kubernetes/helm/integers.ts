@@ -1,4 +1,5 @@
-// Passes integers to Helm as `--set` arguments. Helm reads every number in a values file as a float, and prints 1000000 as 1e+06.
+// Passes integers to Helm as `--set` arguments.
+// Helm reads every number in a values file as a float, and prints 1000000 as 1e+06.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { NumberTypes, StoredIntegers } from "../../../core/records/helm.ts";

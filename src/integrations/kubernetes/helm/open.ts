@@ -1,4 +1,4 @@
-// The Helm port of one cluster for one caller.
+// Implements the Helm port for one cluster and one caller.
 
 import { ownTurn } from "../../../core/async/turns.ts";
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";

@@ -1,4 +1,5 @@
-// Helm's only way to the cluster: a proxy on loopback for one run. Helm holds no cluster credential, and can't write once the bot is gone.
+// A loopback proxy through which one Helm run reaches the cluster.
+// Helm holds no cluster credential, and can't write once the bot is gone.
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -24,7 +25,7 @@ export interface HelmReply {
 }
 
 export interface Proxying {
-  /** Reads go through as they are. */
+  /** Forwards reads unchanged. */
   readonly api: Api;
   readonly requestId?: string;
   readonly write: (write: HelmWrite) => Promise<HelmReply>;

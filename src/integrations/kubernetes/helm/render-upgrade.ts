@@ -1,4 +1,4 @@
-// Renders an upgrade with the number types that reproduce the stored manifest, so that only the typed values change anything.
+// Renders a Helm upgrade so that only the typed values change, using number types that reproduce the manifest.
 
 import type { JsonObject } from "../../../core/json/json.ts";
 import { type NumberTypes, type ReleaseName, releaseWords, type SetValues } from "../../../core/records/helm.ts";

@@ -1,4 +1,4 @@
-// Compares a render of unchanged values with the stored release.
+// Finds the Helm templates that render differently from the stored release although the values are unchanged.
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 
 /** The templates that render differently. Their contents may hold secrets, so only names are given. */

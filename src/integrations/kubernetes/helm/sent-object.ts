@@ -1,4 +1,5 @@
-// The object in a call of Helm. client-go sends release Secrets as protobuf (k8s.io/api core/v1/generated.proto), and all else as JSON.
+// Decodes the object in a write that Helm sends.
+// client-go sends release Secrets as protobuf (k8s.io/api core/v1/generated.proto), and all else as JSON.
 
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { jsonLimits } from "../../../core/json/read-json.ts";

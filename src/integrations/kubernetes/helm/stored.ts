@@ -1,4 +1,5 @@
-// Reads the Secrets in which Helm stores revisions. Lists ask for metadata only, so a long history costs little.
+// Reads the Secrets in which Helm stores revisions.
+// Lists ask for metadata only, so a long history costs little.
 
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { requestAnnotation } from "../../../core/kube/kube.ts";

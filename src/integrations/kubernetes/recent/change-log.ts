@@ -1,4 +1,4 @@
-// The changes of the last day, bounded: what is written again and again is counted, and the oldest go first.
+// Keeps a bounded log of the last day's cluster changes: repeats are counted, and the oldest are dropped first.
 import { type ChangesQuery, changesKeptMs, type Deed, type RecentChange } from "../../../core/ports/recent-changes.ts";
 
 /** Some 1.5 MB for a cluster in which everything changes. */
@@ -6,7 +6,7 @@ const most = 5_000;
 /** Dropped together, so that they are sorted once for many. */
 const slack = 500;
 
-/** Within this time after the last, the same deed on the same object is one change with a count. */
+/** The same action on the same object within this time of the last counts as one change, with a count. */
 const togetherMs = 10 * 60_000;
 const briefMs = 60_000;
 const isRoutine: ReadonlySet<Deed> = new Set(["changed", "scaled", "ready", "not-ready"]);
@@ -16,7 +16,7 @@ type Once = Omit<RecentChange, "firstAt" | "times">;
 export class ChangeLog {
   readonly #now: () => number;
   #changes: RecentChange[] = [];
-  /** Of each object, deed and writer, where the last change stands. */
+  /** The index of the last change for each object, action and writer. */
   readonly #places = new Map<string, number>();
   #droppedUntil: number | null = null;
 
@@ -58,7 +58,7 @@ export class ChangeLog {
     return this.#sorted();
   }
 
-  /** What an earlier run of the bot saw. */
+  /** Restores the changes that an earlier run of the bot saw. */
   restore(changes: readonly RecentChange[], droppedUntil: number | null): void {
     this.#droppedUntil = droppedUntil;
     this.#keep([...changes, ...this.#changes].sort(newestFirst));

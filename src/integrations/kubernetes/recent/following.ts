@@ -1,11 +1,11 @@
-// Follows one collection by its watch and tells the log what changed; of each object a few words are kept to compare with.
+// Detects changes in one watched collection by comparing each object with a small snapshot of it.
 import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Deed, RecentChange } from "../../../core/ports/recent-changes.ts";
 import { lastWritten, ownerOf, writerSince } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
 
-/** What is kept of every object. */
+/** The fields that every snapshot has. */
 export interface Kept {
   /** When it was last written, in seconds. */
   readonly written: number;
@@ -17,25 +17,25 @@ export interface Told extends Partial<Pick<RecentChange, "kind" | "name" | "from
   readonly at?: number;
   /** The field of its specification that changed, where that is one. */
   readonly field?: string;
-  /** Kubernetes itself did it: no manager is named. */
+  /** Kubernetes itself made the change, so no field manager is named. */
   readonly isByItself?: true;
 }
 
-/** How changes of one kind are told. All pure. */
+/** Detects the changes of one kind. All functions are pure. */
 export interface Followed<K extends Kept> {
   readonly kind: string;
-  /** null: of no interest, whatever happens to it. */
+  /** Takes the snapshot, or returns null to ignore the object. */
   readonly keep: (object: JsonObject) => K | null;
   readonly created: (now: K) => readonly Told[];
   readonly changed: (before: K, now: K) => readonly Told[];
   readonly deleted: (before: K) => readonly Told[];
-  /** Of an object that was there before it was watched: what it tells of its last change. */
+  /** The last change of an object that existed before the watch began, as far as the object shows it. */
   readonly found: (now: K, object: JsonObject) => readonly Told[];
 }
 
 export interface Following extends Sink {
   forbidden(): void;
-  /** From when on nothing was missed, in ms; null before the first list, and where the bot may not watch. */
+  /** Since when no change was missed, in ms. Null before the first list, or if the bot may not watch. */
   readonly gaplessSince: number | null;
   readonly isForbidden: boolean;
 }
@@ -48,12 +48,12 @@ export function follow<K extends Kept>(followed: Followed<K>, add: Add, now: () 
   let [isFirst, isForbidden, isRefused] = [true, false, false];
   let listingSince = 0;
   let gaplessSince: number | null = null;
-  /** `before` is when it was last written before that, in seconds. */
+  /** `before` is the time of the previous write, in seconds. */
   const tell = (told: readonly Told[], object: JsonObject, before: number): void => {
     if (told.length === 0) return;
     const writer = writerSince(object, before);
     const written = lastWritten(object);
-    // A list brings what happened some time ago; a watch tells at once.
+    // A list reports changes that happened earlier; a watch reports them at once.
     const at = named !== null && written > before ? Math.min(written * 1_000, now()) : now();
     for (const { isByItself, field, ...one } of told) {
       const by = writer.by ?? (field === undefined ? null : ownerOf(object, field));

@@ -1,4 +1,4 @@
-// Keeps recent changes over a restart, and watches ConfigMaps and Secrets where the bot may.
+// Saves recent cluster changes across restarts, and watches ConfigMaps and Secrets where the bot may.
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -10,7 +10,7 @@ import { reflect } from "../reflector.ts";
 import { listing } from "../sight.ts";
 import type { RecentChanges } from "./recent.ts";
 
-/** Where the text of each cluster is kept between two runs. */
+/** Stores each cluster's recent changes as text between two runs. */
 export interface KeptChanges {
   /** "" where there is none. */
   read(cluster: string): Promise<string>;
@@ -28,10 +28,10 @@ interface Keeping extends Parts {
   readonly cache: Pick<WorkloadCache, "freshness">;
 }
 
-/** After a kill, what came later is known as far as the objects tell it. */
+/** After a kill, later changes are known only as far as the objects show them. */
 const keepEveryMs = 30_000;
 
-/** Until the signal aborts, and once more then. */
+/** Saves periodically until the signal aborts, and once more then. */
 export async function keepChanges(parts: Keeping, kept: KeptChanges, signal: AbortSignal): Promise<void> {
   const { api, clock, log, recent, cache } = parts;
   let isWarned = false;
@@ -52,10 +52,13 @@ export async function keepChanges(parts: Keeping, kept: KeptChanges, signal: Abo
   }
 }
 
-/** A right that is given later is found by then. */
+/** A permission that is granted later is noticed within this time. */
 const askAgainMs = 10 * 60_000;
 
-/** Only metadata is asked for. Without the right nothing is tried: a refused look at Secrets would alarm whoever reads the audit log. */
+/**
+ * Requests metadata only. Checks the permission first: a denied read of Secrets would alarm readers of the cluster's
+ * audit log.
+ */
 export async function watchSettings(
   { api, clock, log, recent }: Parts,
   kind: "ConfigMap" | "Secret",

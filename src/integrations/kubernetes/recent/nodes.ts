@@ -1,4 +1,4 @@
-// What changes in nodes: they come and go, are cordoned, and lose touch.
+// Detects changes of nodes: added, removed, cordoned, uncordoned, ready and not ready.
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";

@@ -1,4 +1,4 @@
-// The recent changes of one cluster: what the watches of this run saw, on top of what an earlier one kept.
+// Holds the recent changes of one cluster, from this run's watches and from what an earlier run saved.
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type ChangesQuery, deeds, type RecentChange, type SeenChanges } from "../../../core/ports/recent-changes.ts";
 import { ChangeLog } from "./change-log.ts";
@@ -7,14 +7,14 @@ import { nodes } from "./nodes.ts";
 import { settingsOf } from "./settings.ts";
 import { workloadsOf } from "./workloads.ts";
 
-/** Times of the server are whole seconds: of the last one that an earlier run saw, it may have missed a part. */
+/** Server times are whole seconds, so an earlier run may have missed part of its last second. */
 const roundedMs = 1_000;
 
 export class RecentChanges {
   readonly #now: () => number;
   readonly #log: ChangeLog;
   readonly #sources = new Map<string, Following>();
-  /** Until then an earlier run knew the last change of everything, in ms. */
+  /** The time up to which an earlier run knew every object's last change, in ms. */
   #known = 0;
 
   constructor(now: () => number) {
@@ -44,13 +44,16 @@ export class RecentChanges {
     };
   }
 
-  /** For the next run: small, and without values of anything. `asOf`: when the cluster was last heard, in ms; null for never. */
+  /**
+   * Serializes the changes for the next run, without any object's data. `asOf` is when the cluster last answered, in
+   * ms, or null.
+   */
   toText(asOf: number | null): string {
     const until = this.#gaplessSince() === null ? this.#known : Math.max(this.#known, asOf ?? 0);
     return JSON.stringify({ until, droppedUntil: this.#log.droppedUntil, changes: this.#log.all() });
   }
 
-  /** Before the first list. A text that is not one of ours is an empty one. */
+  /** Call before the first list. An unreadable text counts as empty. */
   restore(text: string): void {
     const kept = parsed(text);
     this.#known = numberAt(kept, 0, "until");

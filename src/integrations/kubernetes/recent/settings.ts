@@ -1,4 +1,4 @@
-// What changes in ConfigMaps and Secrets, by their metadata alone; Helm keeps its releases in them.
+// Detects changes of ConfigMaps and Secrets, and of the Helm releases stored in them, from metadata alone.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
 import type { Followed, Kept, Told } from "./following.ts";
@@ -15,7 +15,7 @@ interface Release {
   readonly status: string;
 }
 
-/** Who leads is written every few seconds (client-go tools/leaderelection/resourcelock). */
+/** Leader election rewrites its object every few seconds (client-go tools/leaderelection/resourcelock). */
 const leaderAnnotation = "control-plane.alpha.kubernetes.io/leader";
 /** Certificates that Kubernetes and OpenShift put into every namespace. */
 const everywhere = new Set(["kube-root-ca.crt", "openshift-service-ca.crt"]);

@@ -1,4 +1,4 @@
-// Which recent changes a person may see: those of what the cluster lets them list.
+// Filters recent changes down to the kinds and namespaces that the cluster lets a person list.
 import type { Access } from "../../../core/kube/access.ts";
 import type { ChangesQuery, RecentChange, SeenChanges } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -17,12 +17,12 @@ const watched: readonly Watched[] = [
   { resource: "statefulsets", group: "apps", kinds: ["StatefulSet"] },
   { resource: "daemonsets", group: "apps", kinds: ["DaemonSet"] },
   { resource: "configmaps", group: "", kinds: ["ConfigMap"] },
-  // Helm's labels stand on Secrets: who may not list these does not see them.
+  // Helm releases are read from Secrets, so seeing them needs permission to list Secrets.
   { resource: "secrets", group: "", kinds: ["Secret", "HelmRelease"] },
   { resource: "nodes", group: "", kinds: ["Node"] },
 ];
 
-/** Without what the person may not list; refused where the cluster can't be asked. */
+/** Removes what the person may not list. Refuses if the access review fails. */
 export async function seenBy(
   reviews: SubjectReviews,
   seen: SeenChanges,
@@ -55,7 +55,7 @@ interface Visible {
   readonly isAll: boolean;
 }
 
-/** Asked for the place as a whole first; then only for the namespaces in which something changed. */
+/** Reviews the whole scope first, then only the namespaces that have changes. */
 async function visible(
   reviews: SubjectReviews,
   { resource, group }: Watched,

@@ -1,4 +1,4 @@
-// What changes in workloads: images, the rest of their pods' template, replicas, pauses. Status is none of it.
+// Detects changes of workloads: images, pod template, replicas and pauses. Status changes are ignored.
 import { createHash } from "node:crypto";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
@@ -6,7 +6,7 @@ import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
 import type { Followed, Kept, Told } from "./following.ts";
 
 interface Workload extends Kept {
-  /** Counts what people and tools ask for, and no status. */
+  /** Increases with changes of the spec, not of the status. */
   readonly generation: number;
   /** -1 for kinds that have none. */
   readonly replicas: number;

@@ -1,17 +1,17 @@
-// What the claims of an access token must say, whether a signature or the provider itself vouched for them: pure.
+// Validates the claims of an OAuth access token, after its signature or introspection was checked. Pure.
 
 import type { AgentOAuth } from "../../../core/config/agent-oauth.ts";
 import { agentScopes } from "../../../core/config/agent-oauth.ts";
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
 
-/** `why` is a sentence of ours, with nothing of the token in it. */
+/** A token that was not accepted. `why` is the bot's own text, and holds nothing from the token. */
 export interface NotTaken {
   readonly kind: "invalid" | "unknown";
   readonly why: string;
 }
 
-/** Claims that the provider stands for. */
+/** Claims that the provider has confirmed. */
 export interface Vouched {
   readonly kind: "vouched";
   readonly claims: JsonObject;

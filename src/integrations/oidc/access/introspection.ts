@@ -1,4 +1,4 @@
-// Access tokens that only the provider can read: it is asked (RFC 7662), and its answer kept for half a minute.
+// Verifies opaque access tokens by introspection (RFC 7662), and caches each answer for 30 seconds.
 import { createHash } from "node:crypto";
 import { ResponseBodyError, tokenIntrospection } from "openid-client";
 import type { JsonObject } from "../../../core/json/json.ts";
@@ -7,7 +7,7 @@ import { configurationOf } from "../request.ts";
 import { invalid, type NotTaken, type Vouched } from "./claims.ts";
 import { type Reach, unanswered } from "./reach.ts";
 
-/** How long a revoked token may still be taken. */
+/** How long a revoked token may still be accepted. */
 const keptMs = 30_000;
 const mostKept = 1_000;
 /** Anybody can make up tokens, and each is a call with the bot's own client, which providers limit. */
@@ -49,7 +49,7 @@ export async function introspect(reach: Reach, token: string): Answer {
     const configuration = configurationOf(settings, endpoints, reach);
     const said = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
     if (!said.active) return inactive;
-    // Section 2.2 lets both be left out: the issuer is who was asked, and the answer holds as long as it is kept.
+    // Section 2.2 makes both optional. The issuer defaults to this provider, and the expiry to the cache's lifetime.
     const implied = { iss: settings.issuer, exp: Math.ceil((clock.now() + keptMs) / 1000) };
     return { kind: "vouched", claims: { ...implied, ...(said as JsonObject) } };
   } catch (error) {

@@ -1,4 +1,4 @@
-// The way to the provider that vouches for access tokens, and what is said when it does not answer.
+// The client for the identity provider that verifies access tokens, and the error for when it does not answer.
 import type { CustomFetch } from "openid-client";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { CallError, callerOf } from "../call.ts";

@@ -1,4 +1,4 @@
-// Access tokens that are JWTs: held against the provider's published keys, which are asked for sparingly.
+// Verifies JWT access tokens against the provider's published keys, which are cached.
 
 import { compactVerify, createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet } from "jose";
 import type { JsonObject } from "../../../core/json/json.ts";
@@ -9,7 +9,7 @@ import { signingAlgorithms } from "../settings.ts";
 import { invalid, type NotTaken, otherIssuer, type Vouched } from "./claims.ts";
 import { type Reach, unanswered } from "./reach.ts";
 
-/** Anybody can send a token with a new key id: the provider is asked once in this time, whatever came of it. */
+/** Anybody can send a token with a new key id, so keys are fetched at most once in this time, even after a failure. */
 const askAgainMs = 10_000;
 
 type KeySet = ReturnType<typeof createLocalJWKSet>;

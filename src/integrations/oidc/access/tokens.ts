@@ -1,11 +1,11 @@
-// The port that checks access tokens: the provider vouches for the claims, then the claims must be right.
+// Implements the AccessTokens port: verifies a token by signature or introspection, then validates its claims.
 import type { AccessTokens } from "../../../core/ports/agents.ts";
 import { bearerIn, type Expected } from "./claims.ts";
 import { openIntrospection } from "./introspection.ts";
 import type { Reach } from "./reach.ts";
 import { openSigned } from "./signed.ts";
 
-/** Calls nothing until the first token. What is kept of keys and answers goes with it. */
+/** Makes no call until the first token. The caches of keys and answers belong to the returned object. */
 export function openAccessTokens(reach: Reach, expected: Expected & { readonly introspect: boolean }): AccessTokens {
   const vouched = expected.introspect ? openIntrospection(reach) : openSigned(reach);
   return {

@@ -1,4 +1,4 @@
-// One refusal for all that is wrong with a manifest, and the search for credentials in it.
+// Combines the errors of an operator or resource manifest into one refusal, and searches it for credentials.
 
 import { isJsonObject, type Json, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -27,13 +27,13 @@ export function refusalFor(faults: readonly Fault[], what: string, hint: string)
   return refuse("bad-argument", [what, ...lines.slice(0, mostTold), ...more].join("\n"), hint);
 }
 
-/** By its end, so that `passwordRef` and `tokenEnv` refer to one. A `pageToken` is none. */
+/** Matches the end of a name, so that `passwordRef` and `tokenEnv` count as references. A `pageToken` is no secret. */
 const secretName =
   /(?:password|passwd|pwd|passphrase|secret|(?<!page|idempotency|continuation|next)token|(?:api|access|private|secret|account)key|credentials?)$/;
 
 export const namesSecret = (key: string): boolean => secretName.test(key.toLowerCase().replaceAll(/[^a-z]/g, ""));
 
-/** Names the places, never the values. */
+/** The refusal names the paths, never the values. */
 export function credentialIn(value: Json, above: Path = []): Refusal | null {
   const refusal = credentialRefusal("manifest", [...secretPlaces(value, above)].map(pathText));
   const hint =

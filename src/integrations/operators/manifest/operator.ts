@@ -1,4 +1,4 @@
-// An operator's manifest, checked down to its schemas.
+// Parses and validates an operator's manifest, including its schemas.
 
 import { digestOf } from "../../../core/json/digest.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json/json.ts";
@@ -80,7 +80,7 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
   return { operator: { name, version, owner, description, tags, workspaces, types }, schemas, notes };
 }
 
-/** A text says what is wrong. */
+/** Returns the schema, or a string that says what is wrong with it. */
 function schemaIn({ specSchema: { jsonSchema } }: WrittenType): JsonObject | string {
   if (typeof jsonSchema !== "string") return jsonSchema;
   const read = readJson(jsonSchema);

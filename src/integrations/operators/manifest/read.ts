@@ -1,4 +1,4 @@
-// One manifest in DataOS's form: what operators and resources have in common.
+// Parses one manifest in DataOS's format, and validates the fields that operators and resources share.
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -29,7 +29,10 @@ export interface Form {
 export const fixHint = (type: Form["type"]) => `Nothing was sent. Correct it and send it again: \`/ops ${type} apply\``;
 export const notValid = (type: Form["type"]) => `The ${type}'s manifest is not valid:`;
 
-/** `Content` is what `form` lets through. The notes tell of values that YAML reads as something else than was typed. */
+/**
+ * `Content` is the shape that `form` allows. The notes list values that YAML reads differently from how they were
+ * typed.
+ */
 export async function readManifest<Content>(
   manifests: Manifests,
   text: string,

@@ -1,4 +1,4 @@
-// Ajv's errors in words, each with its path.
+// Turns Ajv's validation errors into readable messages, each with its path.
 import type { ErrorObject } from "ajv";
 import { at, type Json } from "../../../core/json/json.ts";
 import type { Fault, Path } from "./vet.ts";
@@ -9,7 +9,7 @@ const types: Readonly<Record<string, string>> = {
 };
 const comparisons: Readonly<Record<string, string>> = { "<=": "at most", ">=": "at least", "<": "below", ">": "above" };
 
-/** More than anybody mends at once. */
+/** More than anybody fixes at once. */
 const mostErrors = 200;
 
 export function faultsIn(errors: readonly ErrorObject[], value: Json): readonly Fault[] {

@@ -1,4 +1,4 @@
-// A schema as the fields of a form, and people's KEY=VALUE words as a spec.
+// Turns a resource's schema into form fields, and typed KEY=VALUE pairs into a spec.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
@@ -56,7 +56,7 @@ export function formFieldOf({ key, isRequired, schema }: Field, given: string | 
   });
 }
 
-/** Of a param that `isPairs`. */
+/** Parses the text of a parameter that has `isPairs`. */
 export function pairsIn(text: string, hint: string): ReadonlyMap<string, string> | Refusal {
   const pairs = new Map<string, string>();
   for (const [, key, , quoted, plain = ""] of text.matchAll(/([^\s=]+)=(?:(["'])(.*?)\2(?= |$)|(\S*))|\S+/gs)) {

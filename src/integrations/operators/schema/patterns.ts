@@ -1,4 +1,4 @@
-// The patterns of an operator's schemas: RE2, each of a limited size, and all of one manifest within a budget.
+// Limits the regular expressions in an operator's schemas: RE2 only, a size limit each, and a total budget.
 import { RE2JS } from "re2js";
 
 const maxLength = 300;

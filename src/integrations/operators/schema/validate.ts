@@ -1,4 +1,5 @@
-// JSON Schema 2020-12 by ajv, which also knows OpenAPI's `nullable`. Loaded when the first manifest comes.
+// Validates schemas and values as JSON Schema 2020-12 with ajv, which also knows OpenAPI's `nullable`.
+// This module is loaded with the first manifest.
 
 import { runInNewContext } from "node:vm";
 import { Ajv2020 } from "ajv/dist/2020.js";
@@ -65,7 +66,7 @@ export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): 
   }
 }
 
-/** Of a schema without faults. No fault repeats a value. */
+/** The schema must be free of faults. No fault repeats a value. */
 export function valueFaults(schema: JsonObject, value: Json): readonly Fault[] {
   const validate = validatorOf(schema);
   try {

@@ -1,4 +1,4 @@
-// What a stranger's schema may hold beyond being valid: known keywords, local references, RE2 patterns, a bounded size.
+// Restricts an operator's untrusted schema to known keywords, local references, RE2 patterns and a bounded size.
 
 import { at, isJsonObject, type Json, type JsonObject } from "../../../core/json/json.ts";
 import type { PatternBudget } from "./patterns.ts";
@@ -77,7 +77,7 @@ function patternsAt(key: string, value: Json): readonly string[] {
   return key === "patternProperties" && isJsonObject(value) ? Object.keys(value) : [];
 }
 
-/** None of a schema that `vet` refuses for its size. */
+/** Returns none for a schema that `vet` refuses for its size. */
 export function patternsOf(schema: JsonObject): readonly string[] {
   if (isTooLarge(schema)) return [];
   const entries = [...partsOf(schema, [])].flatMap(({ part }) => Object.entries(part));

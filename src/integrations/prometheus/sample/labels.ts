@@ -1,4 +1,4 @@
-// The matchers between the braces of a selector, as the stand-in reads them.
+// Evaluates the label matchers of a PromQL selector, for the fake Prometheus.
 import { matchOf } from "./pattern.ts";
 
 /** `words`: label, operator and quoted value, one after the other. */

@@ -1,4 +1,4 @@
-// The sample shop's metrics: since its newest release a third of checkout's requests fail, and all else is well.
+// The fake Prometheus's metrics of the sample shop, where a third of checkout's requests fail since its release.
 import type { Held, Labels } from "./promql.ts";
 
 /** When checkout was broken; `untilMs` null: it still is. */
@@ -31,7 +31,7 @@ const wave = (middle: number, index: number, height = 0.15) => {
   return (second: number) => middle * (1 + height * Math.sin(second / (600 * (index + 1))));
 };
 
-/** Within three minutes it is all there; it ends at once, so that whoever rolled back sees it. */
+/** The outage ramps up over three minutes. It ends at once, so that the person who rolled back sees the effect. */
 function troubleAt(second: number, { fromMs, untilMs }: Trouble): number {
   if (untilMs !== null && second * 1_000 >= untilMs) return 0;
   return Math.min(1, Math.max(0, (second - fromMs / 1_000) / (3 * minute)));

@@ -1,4 +1,5 @@
-// Patterns in a query, in RE2's syntax as for Prometheus: in the demo people type them, so they never reach the native engine.
+// Matches the patterns of a query with RE2, for the fake Prometheus.
+// People type them in the demo, so they never reach the native engine.
 import { RE2JS } from "re2js";
 
 /** A query uses each of its few patterns for every series and step. */

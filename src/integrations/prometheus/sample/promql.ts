@@ -1,4 +1,5 @@
-// PromQL as far as the stand-in needs it. Of functions over a range only the last value counts: what it holds are rates already.
+// Evaluates the subset of PromQL that the fake Prometheus needs.
+// Range functions return the last value: the samples are rates already.
 import { matches } from "./labels.ts";
 import { matchOf } from "./pattern.ts";
 

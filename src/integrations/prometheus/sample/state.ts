@@ -1,4 +1,4 @@
-// What the stand-in says of itself: its targets and its rules.
+// The scrape targets and rules of the fake Prometheus.
 import type { Trouble } from "./metrics.ts";
 
 const target = (job: string, instance: string, lastError = "") => ({

@@ -1,35 +1,38 @@
-// What to send next from the rows that are due: each line in order, one thing at a time, newest of a living message.
+// Picks the next messages to send from the due outbox rows, and merges audit lines and updates of one message.
 import type { Message, Part } from "../../../core/messages/message.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";
 
-/** One thing to send: a row, with the rows that it stands for besides itself. */
+/** One message to send: a row, and the other rows that are merged into it. */
 export interface Sending {
   readonly row: OutboxRow;
   readonly message: Message;
-  /** Older rows of the same living message, or the other audit lines in it: sent with it. */
+  /** Older versions of the same updatable (`living`) message, or the other audit lines. They count as sent with it. */
   readonly alsoSent: readonly number[];
 }
 
-/** Audit lines that go into one message at most, and about how many characters. */
+/** The most audit lines in one message, and roughly the most characters. */
 const gatherMost = 30;
 const gatherChars = 6_000;
 
-/** An audit line waits so long for those that follow from the same cause: one message in place of many, and one write that says so. */
+/** An audit line waits this long for related ones, which saves messages and database writes. */
 const gatherMs = 500;
 
-/** From when on it may be sent. */
+/** The earliest time at which it may be sent. */
 export function gatheredAt({ row, alsoSent }: Sending): number {
   return row.lane === "audit" && alsoSent.length + 1 < gatherMost ? row.createdAt + gatherMs : row.createdAt;
 }
 
-/** What is in one line goes out in its order, one thing at a time; lines go on side by side, so that one slow message holds up its own. */
+/**
+ * The key of the row's queue. Each queue is sent in order, one message at a time. Queues run in parallel, so a slow
+ * message delays only its own.
+ */
 export function lineOf({ living, key, to }: Pick<OutboxRow, "living" | "key" | "to">): string {
   if (living) return `message ${key}`;
   if (to.thread === null) return `channel ${to.channelId}`;
   return `thread ${to.channelId} ${"ts" in to.thread ? to.thread.ts : to.thread.key}`;
 }
 
-/** Pure. The rows are the due ones, oldest first; the answer holds at most one sending for each line. */
+/** Pure. Takes the due rows, oldest first, and returns at most one message for each queue. */
 export function nextSendings(rows: readonly OutboxRow[]): readonly Sending[] {
   const lines = Map.groupBy(
     [...rows].sort((one, other) => one.id - other.id),
@@ -53,7 +56,7 @@ function newestOf(same: readonly OutboxRow[]): Sending {
   return { row: newest, message: newest.message, alsoSent: older.map(({ id }) => id) };
 }
 
-/** Lines that follow each other in the same place; the first message that is something else ends it. */
+/** Merges consecutive audit lines for the same destination, up to the first other message. */
 function gathered(first: OutboxRow, list: readonly OutboxRow[]): Sending {
   const lines: OutboxRow[] = [];
   let chars = 0;

@@ -1,4 +1,4 @@
-// A post past the outbox, for the one thing that cannot wait for the store: that the store is away.
+// Posts to Slack without the outbox, for the one notice that can't use the store: that the store is down.
 import type { Message } from "../../../core/messages/message.ts";
 import type { Reached } from "../connect.ts";
 import { passMessage } from "../gate.ts";

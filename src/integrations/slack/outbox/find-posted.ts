@@ -1,4 +1,4 @@
-// Looks in a conversation for what an earlier try may have posted there: history is read newest page first.
+// Searches a conversation's history, newest page first, for a message that an earlier attempt may have posted.
 import { textAt } from "../../../core/json/json.ts";
 import type { Api } from "../clients.ts";
 import type { Home } from "../home.ts";

@@ -1,15 +1,15 @@
-// Where messages stand, as the one process that sends them has it in mind: a thread and a card are asked for often.
+// Caches the Slack location of sent messages, because threads and cards are looked up often.
 import type { SentMessage } from "../../../core/records/outbox.ts";
 
 const mostKeys = 1_000;
 
 export interface Known {
-  /** Answered from what is in mind, or read; what was never sent is read each time. */
+  /** Returns the cached entry, or reads it. A message that was never sent is read each time. */
   sent(key: string): Promise<SentMessage | null>;
-  /** Whether it is in mind that it was sent. */
+  /** Whether the cache knows that it was sent. */
   has(key: string): boolean;
   learn(sent: SentMessage): void;
-  /** Another process may have sent meanwhile. */
+  /** Clears the cache, because another process may have sent messages. */
   forget(): void;
 }
 

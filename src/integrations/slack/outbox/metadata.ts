@@ -1,4 +1,4 @@
-// The mark in Slack's message metadata by which a message of ours is found again after a lost reply.
+// Marks the bot's messages in Slack's metadata, so that one can be found again after a lost response.
 import type { Json } from "../../../core/json/json.ts";
 import { listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Home } from "../home.ts";
@@ -11,9 +11,9 @@ export function metadataOf(key: string, row: number): Readonly<Record<string, un
 
 export interface Mark {
   readonly key: string;
-  /** null: whichever, since all forms of a living message are one message. */
+  /** Null matches any row, since all versions of an updatable message are one message. */
   readonly row: number | null;
-  /** Known, and not what is looked for. */
+  /** The ts of a known message that must not match. */
   readonly otherThan: string | null;
 }
 

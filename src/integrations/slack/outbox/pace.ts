@@ -1,11 +1,11 @@
-// Slack's pace: a bucket per channel for posts, one for all updates, and the waits that Slack asked for.
+// Rate-limits the outbox: token buckets per channel, for updates and for files, plus the waits that Slack asks for.
 
 export interface Pace {
-  /** Milliseconds until one more may be sent under this key; 0 takes it now. */
+  /** Returns the ms until the next send under this key. If that is 0, it also takes a token. */
   take(key: PaceKey, now: number): number;
-  /** What was taken is not needed after all. */
+  /** Returns a token that was not used. */
   giveBack(key: PaceKey): void;
-  /** Slack asked to wait: nothing more under this key before. */
+  /** Blocks this key until then, because Slack asked to wait. */
   hold(key: PaceKey, until: number): void;
 }
 

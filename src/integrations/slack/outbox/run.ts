@@ -1,11 +1,11 @@
-// The outbox's loop: it looks for due rows at each beat or nudge, and hands them to the sender.
+// Runs the outbox loop: polls for due rows on a timer or a nudge, and hands them to the sender.
 import type { Reached } from "../connect.ts";
 import { within } from "../within.ts";
 import { makePace, type Pace } from "./pace.ts";
 import { makeSender, type OutboxStore, type SendingOffice } from "./sender.ts";
 
 export interface Outbox {
-  /** Looks for rows at once instead of at the next beat: call it after a transaction that put some. */
+  /** Polls at once instead of at the next interval. Call it after a transaction that added rows. */
   nudge(): void;
   /** Count of waiting rows and the age of the oldest in ms; for `status` of the bot, metrics and doctor. */
   backlog(): Promise<{ readonly count: number; readonly oldestMs: number }>;
@@ -14,10 +14,10 @@ export interface Outbox {
 }
 
 const beatMs = 250;
-/** A message goes so much later at the most where people wait for answers to their forms just then. */
+/** The longest delay of a message while people are waiting for answers to their forms. */
 const yieldsMs = 250;
 
-/** A reason that is at hand: without one an error is made each time. */
+/** Without a given reason, `abort` would create an Error each time. */
 const isNudge = "nudged";
 
 export function startOutbox(
@@ -32,7 +32,7 @@ export function startOutbox(
   const underWay = new Set<Promise<void>>();
   let nudged = new AbortController();
 
-  // The store's trouble: rows stay where they are.
+  // On a store error, the rows stay in the outbox.
   const troubled = (error: unknown): void =>
     log.error("the outbox could not be read or marked", { error: error instanceof Error ? error : null });
 
@@ -48,7 +48,7 @@ export function startOutbox(
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
       await peopleFirst.turn(yieldsMs, stopping.signal);
-      // What is put while the rows are read is looked at right after.
+      // Rows that are added during the read cause another poll right after it.
       nudged = new AbortController();
       try {
         if (office.heldSince() !== null) for (const sending of await sender.begin()) follow(sending);

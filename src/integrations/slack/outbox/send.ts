@@ -1,4 +1,4 @@
-// One sending: posted, updated or shown to one person; looked up first when an earlier try may have arrived.
+// Sends one outbox message as a post, an update or an ephemeral message, without posting it twice.
 
 import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
@@ -18,7 +18,7 @@ import { shareMissing } from "./share-files.ts";
 
 export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
   readonly reached: Reached;
-  /** Where a message of that key stands. */
+  /** Looks up the Slack location of the message with this key. */
   readonly sent: OutboxReads["sent"];
 }
 
@@ -52,13 +52,15 @@ export async function send(
   return { key: row.key, channelId, ts, sentAt: before?.sentAt ?? context.reached.clock.now() };
 }
 
-/** Whoever claims the row next looks for what arrived before: after that nothing may arrive. */
+/**
+ * Throws after the deadline: the next process to claim the row checks what has arrived, and nothing may arrive later.
+ */
 function inTime({ reached }: SendContext, goesUntil: number): null {
   if (reached.clock.now() < goesUntil) return null;
   throw new Error("sending took too long");
 }
 
-/** A person's id stands for the direct messages with them: what is posted there can only be changed by the channel's own id. */
+/** Resolves a user id to the direct message channel, because a post can only be updated by the channel's id. */
 async function channelOf({ reached }: SendContext, channelId: string): Promise<string> {
   return /^[UW]/.test(channelId) ? reached.directChannel(channelId) : channelId;
 }
@@ -97,7 +99,7 @@ async function post(
   return ts;
 }
 
-/** Codes that say the message is no longer there to be changed: it is posted anew. */
+/** Codes that mean that the message can no longer be updated. It is posted again. */
 const gone = new Set(["message_not_found", "cant_update_message", "edit_window_closed"]);
 
 async function update(
@@ -148,7 +150,7 @@ async function sendEphemeral(
   return { key: row.key, channelId: row.to.channelId, ts: textAt(sent, "message_ts"), sentAt: clock.now() };
 }
 
-/** The ts of what an earlier try posted. Of a living message it may have been an older form: then it is brought up to date. */
+/** Returns the ts of what an earlier attempt posted, or null. An older version of an updatable message is updated. */
 async function takeUp(
   context: SendContext,
   sending: Sending,

@@ -1,4 +1,4 @@
-// Sends outbox rows in order and at Slack's pace. It retries during an outage, and reports each row that it drops.
+// Sends outbox rows in order within Slack's rate limits. It retries during an outage, and reports dropped rows.
 
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
@@ -15,32 +15,35 @@ import { Traffic } from "./traffic.ts";
 /** As many as are gathered into one message, and some more. */
 const rowsOfChannel = 40;
 const sendMs = 15_000;
-/** A call that was begun within `sendMs` has ended by then. What a killed replica had in hand waits for so long; alone, it does not. */
+/**
+ * A call that began within `sendMs` has ended by then. The rows of a killed replica wait this long; a single process
+ * does not wait.
+ */
 const claimMs = 25_000;
 
 /**
- * A request that nobody answered may still arrive, and an update has no precondition: what an older one says would stand there for
- * ever. The kernel goes on sending for a closed connection for about a hundred seconds (tcp_orphan_retries).
+ * An unanswered request may still arrive, and an update has no precondition, so an older one could overwrite a newer
+ * one for good. The kernel keeps sending for a closed connection for about a hundred seconds (tcp_orphan_retries).
  */
 const settleMs = 120_000;
-/** After a message that Slack cannot make sense of, the others of its channel have their turn all the same. */
+/** A failure that concerns one message holds up its channel for at most this long. */
 const longestHoldMs = 2_000;
 
 /** A reply waits this long for a first message of which nothing is known. */
 const threadPatienceMs = 3_600_000;
 
-/** Whether this process is the one that sends. */
+/** The lease that makes this process the one that sends. */
 export interface SendingOffice {
-  /** Since when without a gap; null while another process may be sending. */
+  /** Since when the lease has been held without a gap; null while another process may be sending. */
   heldSince(): number | null;
 }
 
 export type OutboxStore = OutboxReads & OutboxListener;
 
 export interface Sender {
-  /** Begins what may be sent now, one thing for each line in which nothing is under way; true of each that was sent. */
+  /** Starts one message for each idle queue. Each promise resolves to whether its message was sent. */
   begin(): Promise<readonly Promise<boolean>[]>;
-  /** Begins, and waits for all of it; how many were sent. */
+  /** Like `begin`, but waits, and returns how many were sent. */
   round(): Promise<number>;
 }
 
@@ -71,7 +74,7 @@ export function makeSender(
       traffic.rest(row.to.channelId, clock.now() + waits);
       return false;
     }
-    // Rows from before the office was taken may have been posted by whoever had it, whatever their count of attempts says.
+    // The previous lease holder may have posted rows from before this lease, whatever their attempt count says.
     const since = office.heldSince();
     const claim = since === null ? "refused" : await store.claim([row.id, ...sending.alsoSent], clock.now() + claimMs);
     if (since === null || claim === "refused") {
@@ -149,12 +152,12 @@ export function makeSender(
   };
 }
 
-/** All forms of a living message are one message in Slack. */
+/** All versions of an updatable message are one message in Slack. */
 function nameOf({ id, key, living }: OutboxRow): string {
   return living ? `key ${key}` : `row ${id}`;
 }
 
-/** Slack asked everybody to wait, or takes nothing from this token. */
+/** Whether the failure affects all messages: a rate limit, or a rejected token or app. */
 function isAboutAll(failure: Failure): boolean {
   return failure.kind === "rate-limited" || (failure.kind === "refused" && isOutage(failure));
 }

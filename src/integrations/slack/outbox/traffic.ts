@@ -1,15 +1,15 @@
-// What is under way to Slack and what rests: who may begin now, so that order is kept within a line and nobody asks in vain.
+// Tracks the outbox messages in flight and the paused channels, and decides which messages may start.
 import type { OutboxRow } from "../../../core/records/outbox.ts";
 import { gatheredAt, lineOf, nextSendings, type Sending } from "./batch.ts";
 
-/** Of one channel; more would only wait for its pace. */
+/** More would only wait for the channel's rate limit. */
 const mostOfChannel = 8;
 
 export class Traffic {
   readonly #underWay = new Map<string, OutboxRow>();
   readonly #resting = new Map<string, number>();
 
-  /** Nothing more is sent to the channel before; until then its rows are not read. */
+  /** Pauses the channel until then. Its rows are not even read meanwhile. */
   rest(channelId: string, until: number): void {
     this.#resting.set(channelId, until);
   }
@@ -19,7 +19,7 @@ export class Traffic {
     return [...this.#resting.keys()];
   }
 
-  /** Of the due rows those sendings that may begin; `stands` says of a key that its message is in Slack. */
+  /** Returns the due messages that may start. `stands` says whether a key's message is already in Slack. */
   free(rows: readonly OutboxRow[], now: number, stands: (key: string) => boolean): readonly Sending[] {
     const coming = new Set([...rows, ...this.#underWay.values()].map(({ key }) => key));
     const room = new Map<string, number>();
@@ -27,7 +27,7 @@ export class Traffic {
     return nextSendings(rows).filter((sending) => {
       const { to } = sending.row;
       if (this.#underWay.has(lineOf(sending.row)) || gatheredAt(sending) > now) return false;
-      // What starts its thread is on the way, and is looked for again when it is there.
+      // The thread's first message is still to be sent. The reply is considered again after it.
       const starter = to.thread !== null && "key" in to.thread ? to.thread.key : null;
       if (starter !== null && coming.has(starter) && !stands(starter)) return false;
       const left = this.#room(room, to.channelId);
@@ -41,7 +41,7 @@ export class Traffic {
     return room.get(channelId) ?? mostOfChannel;
   }
 
-  /** Resolves as the work does; until then nothing else of its line begins. */
+  /** Resolves as the work does. Until then, nothing else in its queue starts. */
   async follow<T>(row: OutboxRow, work: Promise<T>): Promise<T> {
     const line = lineOf(row);
     this.#underWay.set(line, row);

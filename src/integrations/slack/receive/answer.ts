@@ -1,4 +1,4 @@
-// A reply on its way to the person who asked: by response_url, as an ephemeral message, in the channel, or as a modal.
+// Delivers a reply to the requester: by response_url, as an ephemeral message, in the channel, or as a modal.
 import type { ModalView } from "@slack/types";
 import type { Message } from "../../../core/messages/message.ts";
 import type { Origin, Reply } from "../../../core/ports/surface.ts";
@@ -13,7 +13,7 @@ import type { Trigger } from "./incoming.ts";
 import { forAsker, sayToAll, sayToAsker } from "./say.ts";
 import type { Talk } from "./talk.ts";
 
-/** Never throws: what cannot be said is logged, and said directly where that is possible. */
+/** Never throws. A failure is logged, and the reply goes as a direct message where that is possible. */
 export async function answer(talk: Talk, reply: Reply, origin: Origin, trigger: Trigger): Promise<void> {
   try {
     switch (reply.kind) {
@@ -41,7 +41,9 @@ export async function answer(talk: Talk, reply: Reply, origin: Origin, trigger: 
   }
 }
 
-/** What may travel in the acknowledgement of a slash command, with the files that must follow it. */
+/**
+ * The body that carries a reply in a slash command's acknowledgement, and the files that must follow. Null if it can't.
+ */
 export function ackBody(reply: Reply): { readonly body: Record<string, unknown>; readonly rest: Fitted } | null {
   if (reply.kind !== "message" && reply.kind !== "refusal") return null;
   const message = reply.kind === "message" ? reply.message : refusalMessage(reply.refusal);

@@ -1,4 +1,4 @@
-// Buttons and menus: votes open a form made from the record; everything else is a question to the surface.
+// Handles Slack buttons and menus: vote buttons open a form for the stored request, and the rest go to the surface.
 import type { Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { directChannelOf } from "../post.ts";

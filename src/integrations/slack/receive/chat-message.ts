@@ -1,4 +1,4 @@
-// A Slack message as plain text without secrets, whether a person, an app or a webhook wrote it.
+// Converts a Slack message from a person, an app or a webhook to plain text with secrets redacted.
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/rooms.ts";

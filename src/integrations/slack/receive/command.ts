@@ -1,4 +1,4 @@
-// Slash commands: the answer travels in the acknowledgement when it is ready, and follows it otherwise.
+// Handles slash commands: a fast answer goes in the acknowledgement, and a slow one follows it.
 import type { CommandInput } from "../../../core/ports/surface.ts";
 import { within } from "../within.ts";
 import { ackBody, answer } from "./answer.ts";
@@ -7,7 +7,7 @@ import { askInTime, tooMuch } from "./in-time.ts";
 import type { Incoming } from "./incoming.ts";
 import type { Ack, Desk } from "./talk.ts";
 
-/** Slack waits three seconds for an acknowledgement; one that carries an answer waits so long that all are there within one. */
+/** Slack waits three seconds for an acknowledgement. This limit keeps every acknowledgement within one. */
 const readyWithinMs = 700;
 
 export async function handleCommand(
@@ -41,7 +41,7 @@ export async function handleCommand(
   if (!started) await answer(talk, { kind: "refusal", refusal: tooMuch }, origin, trigger);
 }
 
-/** What is there within this turn of the loop, or null: nearly every ready answer is, and needs no timer then. */
+/** Returns the value if it arrives in this turn of the event loop, or null. Most do, and so need no timer. */
 function atOnce<T>(promise: Promise<T>): Promise<T | null> {
   return Promise.race([promise, new Promise<null>((resolve) => setImmediate(resolve, null))]);
 }

@@ -1,4 +1,4 @@
-// Events: messages that are commands, mentions, App Home, and posts of ours that somebody changed.
+// Decodes Slack events: commands in messages, mentions, App Home, and edits or deletions of the bot's posts.
 
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, textAt } from "../../../core/json/json.ts";
@@ -24,14 +24,16 @@ export function decodeEvent(body: Json, home: Home): Incoming {
   return decodeMessage(event, home);
 }
 
-/** In a channel that workspaces of an organisation share, `team_id` may be another one's: whose installation heard it is told apart. */
+/**
+ * In a channel shared within an organisation, `team_id` may be another workspace's, so `authorizations` is checked too.
+ */
 export function isOurs(body: Json, home: Home): boolean {
   if (textAt(body, "team_id") === home.teamId) return true;
   const heardBy = listAt(body, "authorizations").map((one) => textAt(one, "team_id"));
   return home.enterpriseId !== null && heardBy.includes(home.teamId);
 }
 
-/** These verbs take people's own words. A mention, a code block or a file there is no command and no manifest. */
+/** These verbs take free text. A mention, a code block or a file in it is neither a command nor a manifest. */
 const prose = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 
 /** Only what a member of this workspace typed just now: no bots, no edits, no joins, no other subtype. */
@@ -44,7 +46,7 @@ function decodeMessage(event: Json, home: Home): Incoming {
   if (at(event, "bot_id") !== undefined || at(event, "bot_profile") !== undefined || userId === home.botUserId)
     return ignored("message of a bot");
   if (at(event, "edited") !== undefined || at(event, "hidden") === true) return ignored("edited message");
-  // On Enterprise Grid these name the author's own home: whether they are a member here the directory says.
+  // On Enterprise Grid these name the author's home workspace. The directory decides whether they are a member here.
   const teams = [textAt(event, "user_team") || textAt(event, "team"), textAt(event, "source_team")];
   if (home.enterpriseId === null && teams.some((team) => team !== "" && team !== home.teamId))
     return ignored("message of another workspace");
@@ -95,7 +97,7 @@ export function commandIn(
   if (mention !== null && !isQuoted)
     return { text: trimmed.slice(mention.index + mention[0].length).trim(), surface: "mention" };
   if (said.isDirect && trimmed !== "") return { text: trimmed.replace(/^!/, "").trim(), surface: "mention" };
-  // Only in an incident's channel: see `needsRoom`.
+  // Only in an incident's channel: see `needsIncidentChannel`.
   return /^![a-z]/i.test(trimmed) ? { text: trimmed.slice(1), surface: "thread" } : null;
 }
 
@@ -109,7 +111,7 @@ function decodeHome(body: Json, event: Json): Incoming {
   return { kind: "home", userId, deliveryKey: `event:${textAt(body, "event_id")}` };
 }
 
-/** Our own updates come back as `message_changed` too: who changed it, or what it says now, tells them apart. */
+/** The bot's own updates also come back as `message_changed`. The editor or the new text tells them apart. */
 function decodeAltered(event: Json, home: Home, subtype: string): Incoming {
   const before = at(event, "previous_message") ?? null;
   const after = at(event, "message") ?? null;

@@ -1,4 +1,4 @@
-// Events for an incident's timeline: people join and leave, and they mark, edit and delete messages.
+// Decodes Slack events for an incident's timeline: joins, leaves, and marked, edited or deleted messages.
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ChatEvent } from "../../../core/ports/rooms.ts";
 import type { Home } from "../home.ts";

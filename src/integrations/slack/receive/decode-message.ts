@@ -1,4 +1,4 @@
-// Text and files of a message: what its author typed, as Slack's rich text or its escaped text tells it.
+// Extracts the typed text, code blocks and files from a Slack message.
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { FileRef, SourceMessage } from "./incoming.ts";

@@ -1,4 +1,4 @@
-// Slack's payloads, whichever way they came, as what they mean; pure, and strict about who may speak.
+// Decodes any Slack payload into an `Incoming` value, and flags senders from other workspaces. Pure.
 
 import type { Json } from "../../../core/json/json.ts";
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
@@ -44,15 +44,16 @@ export function decode(body: Json, home: Home): Incoming {
   }
 }
 
-/** What stands between the key of a message and its edit's own time. */
+/** Separates a message's delivery key from the time of its edit. */
 const editMark = ":edited:";
 
-/** Less than what a delivery is known for: an edit of an older message could carry a change out a second time. */
+/** Shorter than deliveries are remembered, or an edit of an older message could run a change a second time. */
 const editableMs = 24 * 3_600_000;
 
 /**
- * A command that its writer corrected, as a message of its own delivery: each edit is answered once. Whatever the message has done
- * already goes by `deliveryOf`. null for everything else, also for the links that Slack unfolds, which come as edits too.
+ * Decodes an author's edit of a command as a new delivery, so that each edit is answered once. `deliveryOf` gives the
+ * original key, which prevents a second execution. Returns null for anything else, including link unfurls, which also
+ * arrive as edits.
  */
 function decodeEdited(body: Json, home: Home): Incoming | null {
   const event = at(body, "event") ?? null;
@@ -70,7 +71,7 @@ function decodeEdited(body: Json, home: Home): Incoming | null {
   return { ...decoded, origin: { ...decoded.origin, deliveryKey } };
 }
 
-/** The message that was said, whatever it was edited to since, and whether it was. */
+/** Returns the delivery key of the original message, and whether this key is of an edit. */
 export function deliveryOf(key: string): { readonly deliveryKey: string; readonly isEdited: boolean } {
   const [deliveryKey = key, edit] = key.split(editMark);
   return { deliveryKey, isEdited: edit !== undefined };
@@ -204,8 +205,9 @@ interface Place {
 }
 
 /**
- * On Enterprise Grid people have a home workspace of their own, or the organisation for one, wherever they are: whether they are members
- * here the directory says. Source: docs.slack.dev/reference/interaction-payloads/block_actions-payload
+ * On Enterprise Grid a person's team is their home workspace or the organisation, wherever they act. The directory
+ * decides whether they are a member here.
+ * Source: docs.slack.dev/reference/interaction-payloads/block_actions-payload
  */
 function isForeign(homeOfPerson: string, { teamId, organisation }: Place, home: Home): boolean {
   if (homeOfPerson === home.teamId) return false;

@@ -1,4 +1,4 @@
-// The files that an answer names: sent after it, and where Slack takes none, their text in parts.
+// Sends the files of an answer after it. If Slack rejects a file, its text is posted in parts.
 
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
@@ -10,7 +10,7 @@ import { type Fitted, fit, messageRoom } from "../render/fit.ts";
 import { sayNotDrawn } from "./not-drawn.ts";
 import type { Talk } from "./talk.ts";
 
-/** Somebody waits for what the answer names: after this it comes in parts. */
+/** Somebody is waiting for the file. After this time its text is posted in parts. */
 const fileMs = 20_000;
 
 type Place = FilePlace & Pick<Origin, "deliveryKey">;

@@ -1,4 +1,4 @@
-// A submitted form as the command that it stands for.
+// Converts a submitted Slack form into the equivalent command.
 import type { FormMemo } from "../render/memo.ts";
 import { blockIds } from "../render/views.ts";
 import { asLine, quoted, whyNotExact } from "./form-value.ts";

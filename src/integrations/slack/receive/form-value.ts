@@ -1,4 +1,4 @@
-// A form's value as a word of a command. It mirrors how commands are read: src/dispatch/parse/words.ts.
+// Quotes a form's value as a command argument. It mirrors the parser in src/dispatch/parse/words.ts.
 import { escapedText } from "../../../core/verbs/command-text.ts";
 
 /** Curly quotes count: a command's are made straight before its words are split. */
@@ -7,7 +7,7 @@ const quotes = [
   { mark: "'", any: /['‘’‚‛′]/, closing: /['‘’‚‛′][ ,]/ },
 ] as const;
 
-/** One that the text does not hold, or else one that it does not close. */
+/** Picks a quote mark that the text does not contain, or else one that the text does not close. */
 const quoteFor = (text: string) =>
   (quotes.find(({ any }) => !any.test(text)) ?? quotes.find(({ closing }) => !closing.test(text)))?.mark;
 
@@ -28,7 +28,7 @@ const changed: readonly (readonly [RegExp, string])[] = [
   [/\s[—―–‒−][A-Za-z]/, "This value has a long dash before a word, which can't be sent as it is. Type - or --"],
 ];
 
-/** For a value that another system gets, such as SQL. null where it arrives exactly as it is. */
+/** Checks a value that another system gets, such as SQL. Returns why the parser would alter it, or null. */
 export function whyNotExact(text: string): string | null {
   const found = changed.find(([pattern]) => pattern.test(text));
   if (found !== undefined) return found[1];

@@ -1,4 +1,4 @@
-// Everything that comes in from Slack, by either way: acknowledged first, handled once, answered after.
+// Acknowledges each incoming Slack payload, drops duplicates, and routes it to its handler.
 
 import type { Json } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
@@ -17,7 +17,7 @@ import { openNewRequest } from "./new-request.ts";
 import { handleSubmission } from "./submission.ts";
 import type { Ack, Desk } from "./talk.ts";
 
-/** Takes one payload. The acknowledgement is sent in every case, also for what nobody knows. */
+/** Handles one payload. It is always acknowledged, even if its type is unknown. */
 export async function handle(desk: Desk, body: Json, ack: Ack): Promise<void> {
   const { talk } = desk;
   hear(desk, body);
@@ -49,7 +49,7 @@ export async function handle(desk: Desk, body: Json, ack: Ack): Promise<void> {
   }
 }
 
-/** Repeated events are passed on too: the listener knows them, also across restarts. */
+/** Duplicate events are passed on too: the listener detects them, also across restarts. */
 function hear({ talk, works }: Desk, body: Json): void {
   const { rooms } = talk.surface;
   if (rooms === undefined) return;
@@ -60,7 +60,7 @@ function hear({ talk, works }: Desk, body: Json): void {
 
 type Later = Exclude<Incoming, { kind: "ignored" | "foreign" | "command" | "submission" }>;
 
-/** A message has nothing to answer by but its place. */
+/** A message has no trigger, so it can only be answered in its conversation. */
 function whereTo(incoming: Extract<Later, { origin: Origin }>): readonly [Origin, Trigger] {
   return [incoming.origin, "trigger" in incoming ? incoming.trigger : { triggerId: "", responseUrl: "" }];
 }

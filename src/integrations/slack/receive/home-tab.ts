@@ -1,4 +1,4 @@
-// The App Home: what waits for this person, published whenever it is opened or something on it was pressed.
+// Publishes a person's App Home tab whenever they open it or press something on it.
 import { isRefusal } from "../../../core/refusal.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { insist } from "../insist.ts";
@@ -10,7 +10,7 @@ import { within } from "../within.ts";
 import { accountOf } from "./decode.ts";
 import type { Talk } from "./talk.ts";
 
-/** After this it is out of date, and who looks opens it again. */
+/** After this the view is out of date, and the person opens the tab again. */
 const publishMs = 30_000;
 
 export async function handleHome(talk: Talk, userId: string): Promise<void> {
@@ -20,7 +20,7 @@ export async function handleHome(talk: Talk, userId: string): Promise<void> {
   const wrong = checkView(view);
   if (wrong.length > 0) throw new Error(`home tab over Slack's limits: ${wrong.join("; ")}`);
   try {
-    // The same view twice is one view.
+    // Publishing the same view twice is harmless.
     await insist(patienceOf(talk, publishMs, "views.publish"), () =>
       talk.clients.lookup.call("views.publish", { user_id: userId, view }),
     );

@@ -1,4 +1,4 @@
-// How long the surface may take, and what is said when it takes longer, the bot stops meanwhile, or there is too much.
+// Limits how long a command may take, and defines the refusals for a timeout, a shutdown and overload.
 
 import type { Reply } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -7,7 +7,7 @@ import { type Question, sayInPassing } from "./say.ts";
 import { namingSlowSources } from "./still-waiting.ts";
 import type { Talk } from "./talk.ts";
 
-/** The surface's answer with an end to the wait: after it, the person is told rather than left alone. */
+/** Returns the reply, or a refusal after a minute or at shutdown, so that the person always gets an answer. */
 export async function inTime(talk: Talk, reply: Promise<Reply>): Promise<Reply> {
   const left = Promise.withResolvers<Reply>();
   const leave = (): void => left.resolve({ kind: "refusal", refusal: stopped });
@@ -21,7 +21,7 @@ export async function inTime(talk: Talk, reply: Promise<Reply>): Promise<Reply> 
   }
 }
 
-/** The same, and meanwhile the person hears which source is slow. */
+/** Like `withReplyTimeout`, and meanwhile tells the person which source is slow. */
 export function askInTime(talk: Talk, question: Question, ask: () => Promise<Reply>): Promise<Reply> {
   return namingSlowSources(
     talk.clock,

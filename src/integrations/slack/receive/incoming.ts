@@ -1,4 +1,4 @@
-// What may come in from Slack, decoded: everything else is ignored with a reason.
+// The types of decoded Slack payloads. Anything else is `ignored`, with a reason.
 import type { ChatMessage } from "../../../core/ports/rooms.ts";
 import type { CardOrigin, Origin } from "../../../core/ports/surface.ts";
 
@@ -14,7 +14,7 @@ export interface FileRef {
 /** The message that a shortcut was used on, or that a command stood in. */
 export interface SourceMessage {
   readonly authorUserId: string;
-  /** As the author typed it where Slack's rich text tells, without entities and fences. */
+  /** The text as typed, from Slack's rich text where possible, without entities and code fences. */
   readonly text: string;
   readonly files: readonly FileRef[];
 }
@@ -87,7 +87,7 @@ export type Incoming =
       readonly text: string;
       readonly deliveryKey: string;
     }
-  /** Somebody of another organisation: told so where Slack lets us answer. */
+  /** A user of another organisation. They get a refusal if Slack allows an answer. */
   | { readonly kind: "foreign"; readonly userId: string; readonly trigger: Trigger }
   | { readonly kind: "ignored"; readonly because: string };
 

@@ -1,4 +1,4 @@
-// The words of a message reduced to letters and digits, to compare what was sent with what stands there.
+// Reduces a Slack message to its letters and digits, to compare what the bot sent with what Slack shows.
 import type { Json } from "../../../core/json/json.ts";
 import { at } from "../../../core/json/json.ts";
 

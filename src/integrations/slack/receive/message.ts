@@ -1,4 +1,4 @@
-// Commands in messages, and manifests that stand in messages: from code blocks, snippets and files.
+// Handles commands in Slack messages and message shortcuts, with manifests from code blocks, snippets and files.
 import type { RequestId } from "../../../core/ids.ts";
 import type { CommandInput, Document } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -21,7 +21,7 @@ export async function handleMessage(talk: Talk, incoming: Message): Promise<void
   if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, noTrigger);
   const ask = () => talk.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
   const reply = await askInTime(talk, { origin, trigger: noTrigger }, ask);
-  // By the key of the message itself: what it did before it was edited is not done again.
+  // The command ran under the original message's key, so what it did before the edit is not repeated.
   const isTaken = isEdited && reply.kind === "nothing";
   await answer(talk, isTaken ? { kind: "refusal", refusal: takenBefore(reply.waiting) } : reply, origin, noTrigger);
 }

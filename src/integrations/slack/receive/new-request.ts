@@ -1,4 +1,4 @@
-// The global shortcut: a form for any command, since a shortcut has no channel to ask in.
+// Handles the global shortcut by opening a form for any command, since a shortcut has no channel.
 import { newRequestView } from "../render/views.ts";
 import { openView } from "./answer.ts";
 import type { Incoming } from "./incoming.ts";

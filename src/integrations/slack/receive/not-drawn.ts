@@ -1,4 +1,4 @@
-// Says that a plot could not be drawn, in the place where an answer has promised it.
+// Posts a notice that a plot could not be drawn, where the answer said that it would appear.
 import { type Attachment, message } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import type { FilePlace } from "../files.ts";

@@ -1,4 +1,4 @@
-// How an answer reaches people: its asker alone, by the first way that Slack takes, or everybody in the conversation.
+// Sends an answer to the requester alone, by the first route that Slack accepts, or to the whole conversation.
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
@@ -12,15 +12,17 @@ import { sendFiles, shareFiles } from "./follow-files.ts";
 import type { Trigger } from "./incoming.ts";
 import type { Talk } from "./talk.ts";
 
-/** Where the question was asked, Slack may ask for a short wait; after a longer one the answer goes to the person directly. */
+/** How long an ephemeral answer is retried before it goes as a direct message. */
 const hereMs = 10_000;
-/** For all to see it is tried so long; then the asker alone gets it, and hears why. */
+/** How long a public answer is retried. Then only the requester gets it, with the reason. */
 const forAllMs = 60_000;
 
-/** What was made of a message for one person, by its identity: the same overview is asked for many times a second. */
+/** Caches the rendering by message identity, because the same overview is requested many times a second. */
 const fittedFor = new WeakMap<Message, Fitted>();
 
-/** Through the gate, fitted and checked. A message never changes, and all three are pure. */
+/**
+ * Sanitizes, fits and checks a private message. Safe to cache: messages are immutable, and all three steps are pure.
+ */
 export function forAsker(message: Message): Fitted {
   const kept = fittedFor.get(message);
   if (kept !== undefined) return kept;
@@ -34,10 +36,10 @@ export interface Question {
   readonly trigger: Trigger;
 }
 
-/** What was said, with the files that it names. "unknown": Slack did not say, so the person may see it. */
+/** The sent message with its files, or "not". "unknown": Slack did not confirm, so the person may see it. */
 type Said = Fitted | "not" | "unknown";
 
-/** Throws the last failure when no way was taken. */
+/** Throws the last failure if every route failed. */
 export async function sayToAsker(talk: Talk, said: Message, question: Question): Promise<void> {
   const { origin } = question;
   const message = hasPlot(said) ? withNote(said, ["The plot follows in ", await directly(talk, origin), "."]) : said;
@@ -49,7 +51,7 @@ export async function sayToAsker(talk: Talk, said: Message, question: Question):
   await sendFiles(talk, await sayDirectly(talk, mayBeSeen ? saidAgain(message) : message, origin), origin);
 }
 
-/** One try, and never throws: what is true only for a moment must not arrive later, or in another place. */
+/** Sends a short-lived notice with one attempt, since it must not arrive later or elsewhere. Never throws. */
 export async function sayInPassing(talk: Talk, message: Message, question: Question): Promise<void> {
   const { origin } = question;
   try {
@@ -75,7 +77,7 @@ async function sayByUrl(talk: Talk, message: Message, { origin, trigger }: Quest
   return responded === "unknown" ? "unknown" : "not";
 }
 
-/** As an ephemeral message, of which nobody can find out whether it arrived: what is said again says so. */
+/** Sends an ephemeral message. Its delivery can't be checked, so a repeat says that it may be a duplicate. */
 async function sayHere(
   talk: Talk,
   message: Message,
@@ -129,7 +131,7 @@ export async function sayToAll(talk: Talk, message: Message, question: Question)
 
 const hasPlot = ({ attachments }: Message): boolean => attachments.some(({ picture }) => picture !== undefined);
 
-/** A link where the channel is known soon enough: the text must not wait for the plot's place. */
+/** Links to the direct messages if their channel is known in time. The text must not wait for it. */
 async function directly(talk: Talk, { account }: Origin): Promise<Span> {
   const text = "your direct messages";
   const asked = talk.directChannel(account.userId).catch(() => "");
@@ -145,7 +147,7 @@ function saidAgain(message: Message): Message {
   return withNote(message, ["Slack did not confirm the first try, so you may see this twice."]);
 }
 
-/** At the end: names of files follow from where a part stands. */
+/** Appends the note at the end, because file names depend on the position of a part. */
 function withNote(message: Message, text: Text): Message {
   return { ...message, parts: [...message.parts, { kind: "text", icon: "info", text }] };
 }

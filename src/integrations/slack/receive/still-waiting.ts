@@ -1,4 +1,4 @@
-// First words while a source is slow: one line that names it. The answer follows as usual.
+// Sends a "still waiting" line that names a slow data source while a command runs. The answer follows as usual.
 
 import { type OnWait, watchWaits } from "../../../core/async/waiting.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
@@ -7,9 +7,9 @@ import { within } from "../within.ts";
 
 /** With its way to Slack, the line is there within a second of the command. */
 const quietMs = 700;
-/** A source that was asked late is not called slow at once. */
+/** The minimum wait before a source is called slow, even if it was asked late. */
 const leastMs = 200;
-/** The answer waits so long for the line, to stand below it. */
+/** The answer waits this long for the line, so that it appears below it. */
 const orderMs = 300;
 
 export const stillWaiting = "Still waiting for an answer from";

@@ -1,4 +1,4 @@
-// Submitted forms: the answer comes within Slack's three seconds in the form itself, or the form says that it is under way.
+// Handles submitted Slack forms: shows the answer in the form within three seconds, or "In progress" until then.
 import type { ModalView } from "@slack/types";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
@@ -20,17 +20,17 @@ import { ackMs, inProgressView, show } from "./update-view.ts";
 
 type Submission = Extract<Incoming, { kind: "submission" }>;
 
-/** Where an error about the submission stands, and how its answer is shown. */
+/** The pending reply to a submission, and how to show it. */
 interface Outcome {
   readonly reply: Promise<Reply>;
   readonly origin: Origin;
-  /** The field that a refusal stands under; null shows it in place of the form. */
+  /** The field under which a refusal is shown; null replaces the form with it. */
   readonly fieldOf: (refusal: Refusal) => string | null;
-  /** The manifest that came with it, for a form that asks on about the same one. */
+  /** The submitted manifest, for a follow-up form about it. */
   readonly manifest?: { readonly text: string | null; readonly file: FileRef | null };
 }
 
-/** Resolves with the acknowledgement. All of it is one work: what is refused because too much is asked has not begun. */
+/** Resolves with the acknowledgement. The submission is one task, so one that is refused for overload has not begun. */
 export async function handleSubmission({ talk, works }: Desk, incoming: Submission, ack: Ack): Promise<void> {
   const acknowledged = Promise.withResolvers<void>();
   const started = works.start("submission", () =>
@@ -67,14 +67,14 @@ async function submit(talk: Talk, incoming: Submission, ack: Ack): Promise<void>
   if (view === null || !isShown) await answer(talk, late, origin, { ...incoming.trigger, triggerId: "" });
 }
 
-/** In the form's place; null where the answer stands in the channel. */
+/** The view that replaces the form; null if the answer goes to the channel. */
 function viewFor(reply: Reply, title: string, next: (form: Form) => ModalView): ModalView | null {
   if (reply.kind === "refusal") return refusalView(reply.refusal);
   if (reply.kind === "form") return next(reply.form);
   return reply.kind === "message" && reply.audience === "asker" ? answerView(title, reply.message) : null;
 }
 
-/** Above an answer that takes the form's place. A vote may take one step more: what came of it is in the words. */
+/** The title above an answer. It is neutral for a vote, which may need another step. */
 const titleOf = ({ callbackId }: Submission): string => (callbackId === callbacks.vote ? "Your vote" : "Answer");
 
 function ackFor(reply: Reply, fieldOf: Outcome["fieldOf"], title: string): Record<string, unknown> {
@@ -139,7 +139,7 @@ function beginForm(
   return { reply, origin, fieldOf: () => field, manifest };
 }
 
-/** In place of the one that was submitted, and about the same manifest. */
+/** The follow-up form that replaces the submitted one, with the same manifest. */
 function nextForm(form: Form, { origin, manifest }: Outcome): ModalView {
   const fields = form.fields.map((field) =>
     field.kind === "same-manifest" ? { ...field, initial: manifest?.text ?? "" } : field,

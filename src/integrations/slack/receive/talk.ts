@@ -1,4 +1,4 @@
-// What every handler of incoming things is handed.
+// The context that every handler of incoming Slack payloads receives.
 import type { Picture } from "../../../core/messages/picture.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
@@ -13,7 +13,7 @@ import type { Seen } from "../seen.ts";
 import type { Works } from "../works.ts";
 
 export interface Talk {
-  /** Aborts when the bot will not be there for an answer that takes longer: people are told so. */
+  /** Aborts at shutdown, when slow answers can no longer be sent. The people waiting are notified. */
   readonly leaving: AbortSignal;
   readonly surface: Surface;
   readonly clients: Clients;

@@ -1,4 +1,5 @@
-// Turns the pages of an approval form. Each page is rendered from the record again, so a changed plan is refused.
+// Turns the pages of an approval form.
+// Each page is rendered again from the stored request, so a changed plan is refused.
 import type { ModalView } from "@slack/types";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { readVoteMemo } from "../render/memo.ts";

@@ -1,4 +1,4 @@
-// Replaces what an open form shows, for an answer that comes after the acknowledgement.
+// Updates an open Slack form with an answer that comes after the acknowledgement.
 import type { ModalView } from "@slack/types";
 import { message } from "../../../core/messages/message.ts";
 import { failureOf, failureText } from "../failure.ts";
@@ -7,7 +7,7 @@ import { patienceOf } from "../post.ts";
 import { answerView } from "../render/views.ts";
 import type { Talk } from "./talk.ts";
 
-/** Well within Slack's three seconds: where the answer takes longer, the person sees at once that it was taken in. */
+/** Well within Slack's three seconds, so that the person quickly sees that a slow submission was received. */
 export const ackMs = 700;
 
 export function inProgressView(): ModalView {
@@ -18,7 +18,7 @@ export function inProgressView(): ModalView {
 /** After this the answer goes another way. */
 const showMs = 10_000;
 
-/** True when Slack took it; the same view twice is one view. */
+/** Returns true if Slack accepted the view. Sending the same view twice is harmless. */
 export async function show(talk: Talk, viewId: string, view: ModalView): Promise<boolean> {
   try {
     await insist(patienceOf(talk, showMs, "views.update"), () =>

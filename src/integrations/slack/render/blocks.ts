@@ -1,4 +1,4 @@
-// Parts of a message as Slack blocks; text parts that follow each other share one rich text block.
+// Renders the parts of a message as Slack blocks. Consecutive text parts share one rich text block.
 import type { KnownBlock, RichTextBlock, RichTextBlockElement, RichTextElement } from "@slack/types";
 import type { Part, Piece } from "../../../core/messages/message.ts";
 import { buttonBlocks, menuBlocks } from "./controls.ts";
@@ -17,7 +17,7 @@ type Rendered =
   | { readonly kind: "flow"; readonly elements: readonly RichTextBlockElement[] }
   | { readonly kind: "blocks"; readonly blocks: readonly KnownBlock[] };
 
-/** Pure. What is too large is for `fit` to see to; only the numbers inside one part are kept here. */
+/** Pure. Keeps the limits within one part; `fit` handles the size of the whole message. */
 export function renderParts(parts: readonly Part[], place: Place): KnownBlock[] {
   const blocks: KnownBlock[] = [];
   let flow: RichTextBlockElement[] = [];
@@ -50,7 +50,7 @@ function pieceOf(part: Piece, index: number): Rendered {
     case "text":
       return section([...(part.icon === undefined ? [] : plain(`${icons[part.icon]} `)), ...richText(part.text)]);
     case "fields":
-      // A block of its own: Slack leaves room around it, and who asks and why stands apart from what it does.
+      // A separate block, because Slack puts space around it. That sets the requester and reason apart from the change.
       return ownBlocks(
         fieldsBlock(
           part.fields.flatMap((field, at) => [

@@ -1,4 +1,4 @@
-// Our own check of messages and views before every send: Slack's limits, so that Slack never has to refuse.
+// Checks messages and views against Slack's limits before they are sent.
 import type { HomeView, KnownBlock, ModalView } from "@slack/types";
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";

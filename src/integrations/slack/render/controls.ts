@@ -1,4 +1,4 @@
-// Buttons and menus as blocks; the action id names the route and the place, so that ids are unique in a message.
+// Renders buttons and menus as Slack blocks, with action ids that are unique within a message.
 import type { ActionsBlock, KnownBlock, Button as SlackButton } from "@slack/types";
 import type { Button, Part } from "../../../core/messages/message.ts";
 import { limits } from "./limits.ts";
@@ -27,7 +27,7 @@ export function buttonBlocks(buttons: readonly Button[], part: number): ActionsB
 }
 
 function slackButton(button: Button, id: string): SlackButton {
-  // A value that is too long would be another value if it were cut: better a fault than another meaning.
+  // Cutting a long value would change its meaning, so throw instead.
   if (button.value.length > limits.buttonValue) throw new Error(`button value of ${button.value.length} characters`);
   return {
     type: "button",
@@ -77,7 +77,7 @@ function labelBlock(label: string): KnownBlock {
   return { type: "rich_text", elements: [{ type: "rich_text_section", elements: [{ type: "text", text }] }] };
 }
 
-/** Labels end in an ellipsis where they do not fit: what is pressed is the value, which is whole. */
+/** Cuts a label and adds an ellipsis. The value behind it stays whole. */
 export function shorten(text: string, max: number): string {
   if (text.length <= max) return text;
   const chars = [...text];

@@ -1,4 +1,4 @@
-// The `text` argument: what notifications and screen readers get. Slack parses it, so it is escaped.
+// Builds a Slack message's `text` argument for notifications and screen readers, escaped because Slack parses it.
 import { limits } from "./limits.ts";
 import { escapeMarkup } from "./text.ts";
 import { visibleLine } from "./visible.ts";

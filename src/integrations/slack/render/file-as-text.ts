@@ -1,4 +1,4 @@
-// The text of a file as messages, for where Slack refuses the file.
+// Splits the text of a file into messages, for when Slack rejects the file.
 import { type Attachment, type Message, message } from "../../../core/messages/message.ts";
 import { fit, messageRoom } from "./fit.ts";
 

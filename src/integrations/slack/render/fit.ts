@@ -1,4 +1,4 @@
-// A message made to fit: what does not fit becomes a file and the message says so; risk facts and buttons stay.
+// Fits a message into Slack's limits by moving large parts into files. Risk facts and buttons always stay.
 import type { KnownBlock } from "@slack/types";
 import type { Attachment, Message, Part } from "../../../core/messages/message.ts";
 import { type Place, renderParts } from "./blocks.ts";
@@ -13,7 +13,7 @@ export interface Fitted {
   readonly text: string;
   readonly blocks: readonly KnownBlock[];
   readonly attachments: readonly Attachment[];
-  /** False when even the part that may not move did not fit: then approving is switched off. */
+  /** False if even the parts that can't move did not fit. Approving is then disabled. */
   readonly whole: boolean;
 }
 
@@ -92,7 +92,7 @@ function largestMovable(shown: readonly Shown[], laid: readonly { readonly parts
   return largest;
 }
 
-/** More risk facts and fields than Slack can show: the first stay, all are in a file, and nobody approves from here. */
+/** For more risk facts and fields than Slack can show: keeps the first, puts all in a file, and disables approving. */
 function lastResort(message: Message, room: Room): Fitted {
   const file: Attachment = {
     name: "whole-message.txt",

@@ -1,4 +1,4 @@
-// What each icon looks like in Slack.
+// Maps each icon to its emoji in Slack.
 import type { Icon } from "../../../core/messages/message.ts";
 
 export const icons: Readonly<Record<Icon, string>> = {

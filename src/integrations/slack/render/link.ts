@@ -1,4 +1,4 @@
-// Which links are made links, and how they are written so that nothing breaks out of them.
+// Checks which URLs may become Slack links, and encodes them so that they can't break out of the markup.
 
 /** The address with everything that could end Slack's `<url|text>` encoded, or null when it may not be a link at all. */
 export function linkUrl(url: string): string | null {

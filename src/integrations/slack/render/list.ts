@@ -1,4 +1,4 @@
-// Lists in a message: as many rows as there is room for, and how many more there are.
+// Cuts the lists in a Slack message to the rows that fit, and says how many more there are.
 
 import type { List, Part, Piece } from "../../../core/messages/message.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";

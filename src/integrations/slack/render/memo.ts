@@ -1,4 +1,4 @@
-// What a modal carries to its submission in private_metadata: written and read back strictly, believed for routing only.
+// Writes and strictly reads the state in a Slack modal's private_metadata, which is trusted for routing only.
 
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json/json.ts";
@@ -29,11 +29,11 @@ export interface FormMemo {
   /** Fields in order: their names and kinds. */
   readonly fields: readonly (readonly [string, FieldKind])[];
   readonly token?: string;
-  /** The file that came with the form before this one, by its id: Slack tells the rest again. */
+  /** The file from the previous form. Slack returns its other details by id. */
   readonly file?: { readonly id: string; readonly name: string };
 }
 
-/** What a form carries to its submission, opened where something was said. */
+/** The state that a form carries to its submission, including the conversation where it was opened. */
 export function formMemo(form: Form, place: Pick<FormMemo, "channelId" | "threadTs" | "file">): FormMemo {
   const { channelId, threadTs, file } = place;
   return {

@@ -1,4 +1,4 @@
-// A part that moves into a file: what stays in the message, what the file holds, and the line that says so.
+// Moves an oversized part of a message into a file, leaving its beginning and a line that names the file.
 import { digestOfText, shortDigest } from "../../../core/json/digest.ts";
 import type { Attachment, Part } from "../../../core/messages/message.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";

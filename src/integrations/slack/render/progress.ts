@@ -1,4 +1,4 @@
-// A progress bar in characters that every phone has.
+// Renders a progress bar in characters that every phone has.
 
 const cells = 10;
 

@@ -1,4 +1,4 @@
-// A refusal as a message: what is wrong, what to do instead, and the choices that would be right.
+// Renders a refusal as a message, with its hint and a menu of valid choices.
 
 import type { Message, Part } from "../../../core/messages/message.ts";
 import { message } from "../../../core/messages/message.ts";

@@ -1,4 +1,4 @@
-// How large blocks are, as Slack counts them.
+// Measures the size of Slack blocks for Slack's limit.
 import type { KnownBlock } from "@slack/types";
 
 /** Characters of the blocks' JSON, and bytes where text is not Latin: whichever is more counts against the limit. */

@@ -1,4 +1,4 @@
-// Tables: Slack's own table block where it is allowed and fits, columns in fixed width otherwise.
+// Renders a table as Slack's table block, or as fixed-width text where that is not allowed or does not fit.
 import type { TableBlock } from "@slack/types";
 import { limits } from "./limits.ts";
 

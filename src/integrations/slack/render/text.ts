@@ -1,4 +1,4 @@
-// Inline text as rich text elements and as elements of a context block; markup comes from our spans only.
+// Renders inline text as Slack rich text or context elements. Only the bot's own spans produce markup.
 import type { MrkdwnElement, PlainTextElement, RichTextElement } from "@slack/types";
 import type { Span, Text } from "../../../core/messages/message.ts";
 import { plainTime } from "../../../core/messages/plain-text.ts";

@@ -1,4 +1,4 @@
-// Modals and the App Home: forms, answers and refusals; what does not fit is said, never cut.
+// Renders Slack modals (forms, answers, refusals) and the App Home. A notice replaces content that does not fit.
 import type { ContextBlock, HomeView, InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { Message } from "../../../core/messages/message.ts";
 import type { Form, FormField } from "../../../core/ports/surface.ts";
@@ -26,7 +26,7 @@ export const blockIds = {
   fileOf: (name: string) => `${name}-file`,
 } as const;
 
-/** Room for a body above the fields; Slack's limit for blocks of a view is far above what people read. */
+/** The space for a body above the fields. Slack's own limit for a view is far above what people read. */
 export const viewRoom: Room = { place: "modal", files: "request", blocks: limits.blocksPerView - 30, bytes: 60_000 };
 
 /** Longer text is hard to edit in a field of one line. */

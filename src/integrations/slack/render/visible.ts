@@ -1,4 +1,4 @@
-// Characters that cannot be seen, or that reorder what is seen, are written as escapes (CVE-2021-42574, CVE-2021-25743).
+// Escapes invisible characters and those that reorder text (CVE-2021-42574, CVE-2021-25743).
 
 import { neededJoiner } from "../../../core/text/joiners.ts";
 

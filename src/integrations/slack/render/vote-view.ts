@@ -1,4 +1,5 @@
-// The form of a vote. Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
+// Renders the Slack form for approving or denying a request.
+// Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
 import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { VoteForm } from "../../../core/ports/surface.ts";
 import { pass, passMessage } from "../gate.ts";
@@ -11,7 +12,7 @@ import { blockIds, callbacks, plain, viewRoom } from "./views.ts";
 
 export const previousPage = "previous-page";
 
-/** What is voted on, from the record. Submitting the last page is the vote; submitting another one turns the page. */
+/** Shows the stored request. Submitting the last page is the vote; submitting another one turns the page. */
 export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
   const verb = form.choice === "approve" ? "Approve" : "Deny";
   const shown = fit(passMessage(form.body), form.showsFiles === true ? { ...viewRoom, files: "form" } : viewRoom);

@@ -1,4 +1,4 @@
-// Calls to Slack for incident channels. None of them sleeps or repeats itself: the caller's job does that.
+// Makes the Slack calls for incident channels. They never sleep or retry: the caller's job does that.
 import { WebAPIPlatformError } from "@slack/web-api";
 import { type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
@@ -18,7 +18,7 @@ export interface Calls {
   unless(codes: readonly string[], method: Method, args: Args): Promise<JsonObject | null>;
   /** The list under `key`, of all pages. */
   all(key: string, method: Method, args: Args): Promise<readonly Json[]>;
-  /** Throws while the method has to wait. It spares the read that comes before a write. */
+  /** Throws while the method is rate-limited, which saves the read before a write. */
   checkPause(method: Method): void;
 }
 

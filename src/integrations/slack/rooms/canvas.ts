@@ -1,4 +1,4 @@
-// A channel's own canvas, written and read as Markdown.
+// Writes and reads the canvas of an incident channel as Markdown.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { pass } from "../gate.ts";
 import type { Calls } from "./calls.ts";

@@ -1,4 +1,5 @@
-// An incident's channel and its members. Slack has no idempotency keys, so a repeated call looks at what is there.
+// Creates and archives an incident's Slack channel, and invites its members.
+// Slack has no idempotency keys, so a repeated call checks the current state.
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type Rooms, TryLater } from "../../../core/ports/rooms.ts";
 import type { Calls } from "./calls.ts";
@@ -31,7 +32,7 @@ export async function create(
   return isWanted ? { channelId: textAt(found, "id") } : "taken";
 }
 
-/** Answers who is no member afterwards. */
+/** Returns the users who are still not members afterwards. */
 export async function invite(calls: Calls, channel: string, userIds: readonly string[]): Promise<readonly string[]> {
   const wanted = [...new Set(userIds)].filter((id) => id !== calls.botUserId);
   const unsure: string[] = [];

@@ -1,4 +1,4 @@
-// The top of an incident's channel: topic, pins and bookmarks.
+// Sets the topic, pins and bookmarks of an incident's Slack channel.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Bookmark } from "../../../core/ports/rooms.ts";
 import { redact } from "../../../core/secrets/secrets.ts";

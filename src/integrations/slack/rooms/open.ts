@@ -1,4 +1,4 @@
-// The channels of incidents, in Slack.
+// Implements the port for incident channels on Slack.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { ChatMessage, Rooms } from "../../../core/ports/rooms.ts";
 import type { Reached } from "../connect.ts";

@@ -1,4 +1,4 @@
-// Slack's final "no" to a call for an incident channel, and what people can do about it.
+// Turns Slack's final errors on incident channel calls into refusals with a hint.
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { type Method, methods, reinstallSteps } from "../scopes.ts";
 

@@ -1,4 +1,4 @@
-// One factory's part of Azure Resource Manager: its paths, and its two lists of runs.
+// Azure Resource Manager client for one data factory: builds its paths and lists its pipeline and activity runs.
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { JsonAsk } from "../../../integrations/https/json.ts";
 import type { Call } from "../../operator.ts";
@@ -18,7 +18,7 @@ export interface Azure {
 export interface Factory {
   /** `path` is below the factory. */
   ask(ask: JsonAsk): Promise<Reply>;
-  /** All that changed since the call's first attempt. */
+  /** Lists everything that changed since the call's first attempt. */
   list(what: string, path: string, filter: JsonObject): ReturnType<typeof allOf>;
   pageOf(runId: string): string;
 }

@@ -1,4 +1,4 @@
-// Where a pipeline run stands. An ended run is judged by its activities too.
+// Reads the status of an Azure Data Factory pipeline run. A finished run is also judged by its activities.
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";

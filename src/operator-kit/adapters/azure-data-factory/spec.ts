@@ -1,4 +1,5 @@
-// What a resource says about a pipeline run. The keys are those of DataOS's operator, the patterns Azure's.
+// The spec schema of an Azure Data Factory pipeline run, and its check for conflicting fields.
+// The keys are those of DataOS's operator, and the patterns are Azure's.
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { specSchemaOf } from "../common/define.ts";
 import { guid } from "./factory.ts";

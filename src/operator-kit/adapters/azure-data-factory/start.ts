@@ -1,4 +1,5 @@
-// Starts a pipeline run. createRun has no idempotency key, so a repeat only ever looks for the first attempt's run.
+// Starts an Azure Data Factory pipeline run.
+// createRun has no idempotency key, so a retry only looks for the first attempt's run.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";

@@ -1,4 +1,4 @@
-// What adapters answer, with the platform's words made safe to show.
+// Builds the results that adapters return, with the platform's text made safe to show.
 import type { Json } from "../../../core/json/json.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
@@ -39,7 +39,7 @@ export function noRunId(platform: string): Unknown {
   return unknown(`${platform} accepted the call, but its answer has no usable run id. A run may have started.`);
 }
 
-/** For a repeat that can't tell its own run from others. `ids`: the runs that could be its own. */
+/** For a retry that can't tell its own run from others. `ids`: the runs that could be its own. */
 export function notFoundAgain(platform: string, what: string, ids: readonly string[]): Unknown {
   const seen =
     ids.length === 0

@@ -1,4 +1,4 @@
-// OAuth's client credentials grant (RFC 6749, section 4.4), as Entra ID and Databricks offer it.
+// Gets and caches tokens by OAuth's client credentials grant (RFC 6749, section 4.4), for Entra ID and Databricks.
 import { at, textAt } from "../../../core/json/json.ts";
 import { call } from "../../../integrations/https/get.ts";
 import type { Refused } from "../../operator.ts";
@@ -25,7 +25,7 @@ export function clientCredentials(client: Client, now: () => number): SignIn {
     const got = await requestToken(client);
     pending = null;
     if ("kind" in got) return got;
-    // A tenth of its life is left for calls under way.
+    // A tenth of the token's lifetime is left for calls in progress.
     kept = { token: got.token, until: askedAt + got.lastsMs * 0.9 };
     return got.token;
   }

@@ -43,7 +43,7 @@ function operatorOf({ type, specSchema }: Pick<Adapter, "type" | "specSchema">, 
       const answer = wrongIn(specSchema, spec) ?? (await runs.start(spec, call));
       if (answer.kind === "started") return answer;
       if (answer.kind === "unknown") return unknown(answer.says);
-      // A no to this attempt says nothing about the earlier one.
+      // A refusal of this attempt says nothing about the earlier one.
       return call.isRepeat
         ? unknown(`${answer.says} An earlier attempt may have started a run.`)
         : refused(answer.says);

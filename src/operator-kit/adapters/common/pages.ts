@@ -1,4 +1,4 @@
-// A list that a platform hands out in pages: all of it, or the reason why not.
+// Reads all pages of a platform's list, or says why it could not.
 import { type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Unknown } from "../../operator.ts";
 import { unknown } from "./answers.ts";

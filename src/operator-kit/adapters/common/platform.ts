@@ -1,4 +1,4 @@
-// Calls to one platform, signed in: each ends in an answer, a sure no, or "not known", with no credential in it.
+// Sends authenticated calls to a platform. Each ends as answered, refused or unknown, with credentials removed.
 
 import { isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
@@ -9,10 +9,10 @@ import { refused, unknown } from "./answers.ts";
 import type { Network } from "./variables.ts";
 
 export interface SignIn {
-  /** What is taken out of answers, beside the token. */
+  /** The secrets to remove from answers, besides the token. */
   readonly secrets: readonly string[];
   token(signal: AbortSignal): Promise<string | Refused>;
-  /** The platform has rejected this token. Absent where there is no other one to get. */
+  /** Called when the platform rejects this token. Absent if no other token can be had. */
   forget?(token: string): void;
 }
 

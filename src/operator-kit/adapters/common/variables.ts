@@ -1,4 +1,5 @@
-// Addresses and credentials from the environment. No error repeats a value: it may be a secret in the wrong variable.
+// Reads an adapter's addresses and credentials from environment variables.
+// No error repeats a value: it may be a secret in the wrong variable.
 import { readLimited } from "../../../core/files/read-limited.ts";
 
 export type Named = (variable: string) => string | undefined;

@@ -1,4 +1,4 @@
-// Where a job run stands. An ended run is judged by its tasks too.
+// Reads the status of a Databricks job run. A finished run is also judged by its tasks.
 import { type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";

@@ -1,4 +1,5 @@
-// What the states of a Databricks run or task mean. `state` is deprecated in favour of `status`; both are read.
+// Maps the states of a Databricks run or task to the kit's runtimes.
+// `state` is deprecated in favour of `status`; both are read.
 import { type Json, textAt } from "../../../core/json/json.ts";
 import type { Runtime } from "../../operator.ts";
 
@@ -24,7 +25,7 @@ const results = new Map([
 ]);
 
 export interface Standing {
-  /** In Databricks' word. */
+  /** The state as Databricks names it. */
   readonly state: string;
   /** Undefined for a state that is not documented. */
   readonly runtime: Runtime | undefined;

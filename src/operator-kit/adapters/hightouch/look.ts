@@ -1,4 +1,4 @@
-// Where a sync run stands, and how many rows it has sent.
+// Reads the status of a Hightouch sync run, and how many rows it has sent.
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { Call, Handle, Observed, Refused, Runtime, Unknown } from "../../operator.ts";
 import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";

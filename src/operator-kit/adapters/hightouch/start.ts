@@ -1,4 +1,5 @@
-// Triggers a sync. A second trigger queues a second run, and a run carries no mark of who asked, so a repeat only reports.
+// Triggers a Hightouch sync.
+// A second trigger queues a second run, and a run does not show who started it, so a retry only reports.
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";

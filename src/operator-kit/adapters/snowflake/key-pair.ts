@@ -1,4 +1,5 @@
-// Snowflake's key pair sign-in: a JWT that the operator signs itself. Source: "Authenticating to the server" of the SQL API.
+// Signs in to Snowflake with a key pair, by a JWT that the operator signs itself.
+// Source: "Authenticating to the server" of the SQL API.
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
 import type { SignIn } from "../common/platform.ts";
 import { type Named, needed, optional } from "../common/variables.ts";

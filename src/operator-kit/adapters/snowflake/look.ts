@@ -1,4 +1,4 @@
-// Where a statement stands. Rows of a result are never shown, only counted.
+// Reads the status of a Snowflake statement. Result rows are only counted, never shown.
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { tooLarge } from "../../../integrations/https/get.ts";
 import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";

@@ -1,4 +1,4 @@
-// Submits a statement once, however often the answer is lost.
+// Submits a Snowflake statement once, however often the answer is lost.
 import { createHash } from "node:crypto";
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";

@@ -1,4 +1,5 @@
-// What all calls about statements share, and the query history, which knows a statement when its handle or result is out of reach.
+// Shared helpers for Snowflake statements, and a lookup in the query history.
+// The history knows a statement whose handle or result is unavailable.
 import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { Unknown } from "../../operator.ts";
 import { unknown } from "../common/answers.ts";
@@ -13,12 +14,12 @@ export interface Account {
   readonly signal: AbortSignal;
 }
 
-/** Those of the keys that it has. */
+/** Copies those of the keys that the object has. */
 export function picked(from: JsonObject, keys: readonly string[]): JsonObject {
   return Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key)));
 }
 
-/** A statement's place in a handle: reading the history takes a warehouse too. */
+/** The session settings that a handle keeps: reading the history needs a warehouse too. */
 export const sessionOf = (from: JsonObject) => picked(from, ["warehouse", "role"]);
 
 export function bindingsOf(values: readonly string[]): JsonObject {

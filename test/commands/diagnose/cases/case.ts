@@ -1,4 +1,4 @@
-// One trouble as facts, and beside it what looks alike and is none.
+// The type of a diagnosis test case: the facts of one problem, and a healthy near miss.
 
 import type { Facts } from "../../../../src/commands/diagnose/facts.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";

@@ -1,4 +1,4 @@
-// Containers that can't start or don't stay up.
+// Diagnosis cases for containers that cannot start or keep crashing.
 import { ago, crashing, deployment, event, factsOf, object, pod, replicaSet, waiting } from "../objects.ts";
 import { type Case, without } from "./case.ts";
 

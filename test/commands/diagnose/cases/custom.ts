@@ -1,4 +1,4 @@
-// What operators say of their objects, and containers at their CPU limit.
+// Diagnosis cases for the status of custom resources, and for containers at their CPU limit.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Signalled } from "../../../../src/core/ports/signals.ts";
 import { ago, crashing, deployment, event, factsOf, object, pod, replicaSet } from "../objects.ts";

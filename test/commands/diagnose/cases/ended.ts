@@ -1,4 +1,4 @@
-// Pods that ended and that nothing starts again, and pods that are about to be there.
+// Diagnosis cases for pods that ended and are not restarted, and for pods that are about to appear.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
 import { ago, deployment, factsOf, object, pod, replicaSet } from "../objects.ts";

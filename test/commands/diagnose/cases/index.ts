@@ -1,4 +1,4 @@
-// Every cause is staged here at least once.
+// Lists all diagnosis cases. Every cause has at least one.
 import type { Case } from "./case.ts";
 import { containerCases } from "./containers.ts";
 import { customCases } from "./custom.ts";

@@ -1,4 +1,4 @@
-// Ingresses, their certificates, and who makes these.
+// Diagnosis cases for Ingresses, their certificates and certificate issuers.
 
 import type { Certificate } from "../../../../src/commands/diagnose/facts.ts";
 import type { JsonObject } from "../../../../src/core/json/json.ts";

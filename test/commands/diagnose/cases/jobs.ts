@@ -1,4 +1,4 @@
-// Jobs that gave up, and CronJobs that start none.
+// Diagnosis cases for failed Jobs, and for CronJobs that start none.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { ago, event, factsOf, object } from "../objects.ts";
 import type { Case } from "./case.ts";

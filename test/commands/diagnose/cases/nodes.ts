@@ -1,4 +1,4 @@
-// Nodes in trouble of their own.
+// Diagnosis cases for unhealthy nodes.
 import { ago, deployment, factsOf, node, object, pod, replicaSet } from "../objects.ts";
 import type { Case } from "./case.ts";
 

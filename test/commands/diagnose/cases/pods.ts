@@ -1,4 +1,4 @@
-// Pods that have a node and hang, run unready, or were ended.
+// Diagnosis cases for scheduled pods that hang, stay unready or were terminated.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { ago, crashing, deployment, event, factsOf, type PodWords, pod, replicaSet, waiting } from "../objects.ts";
 import { type Case, without } from "./case.ts";

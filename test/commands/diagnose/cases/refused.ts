@@ -1,4 +1,4 @@
-// Pods that the API server does not create, in its own words.
+// Diagnosis cases for pods that the API server refuses to create, with its real messages.
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
 import { ago, deployment, event, factsOf, object, replicaSet } from "../objects.ts";
 import { type Case, changed } from "./case.ts";

@@ -1,4 +1,4 @@
-// What may fail later.
+// Diagnosis cases for risks of future failure.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { deployment, factsOf, node, object, pod, replicaSet, service } from "../objects.ts";
 import type { Case } from "./case.ts";

@@ -1,4 +1,4 @@
-// Autoscalers and disruption budgets.
+// Diagnosis cases for autoscalers and disruption budgets.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { ago, deployment, factsOf, object, pod, replicaSet } from "../objects.ts";
 import type { Case } from "./case.ts";

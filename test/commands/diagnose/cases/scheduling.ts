@@ -1,4 +1,4 @@
-// Pods that no node takes.
+// Diagnosis cases for unschedulable pods.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { deployment, event, factsOf, node, object, type PodWords, replicaSet, unscheduled } from "../objects.ts";
 import type { Case } from "./case.ts";

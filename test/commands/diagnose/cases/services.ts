@@ -1,4 +1,4 @@
-// Services, their ports, and policies between them and people.
+// Diagnosis cases for Services, their ports and network policies.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
 import { ago, crashing, event, factsOf, object, pod, replicaSet, service } from "../objects.ts";

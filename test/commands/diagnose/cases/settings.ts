@@ -1,4 +1,4 @@
-// Programs that end because of a file that is mounted from a ConfigMap.
+// Diagnosis cases for programs that exit because of a file mounted from a ConfigMap.
 import { crashing, deployment, factsOf, pod, replicaSet } from "../objects.ts";
 import type { Case } from "./case.ts";
 

@@ -1,4 +1,4 @@
-// What outside systems say where nothing in the cluster is wrong.
+// Diagnosis cases for signals from external systems while the cluster looks healthy.
 import { ago, deployment, factsOf, pod, replicaSet, service } from "../objects.ts";
 import type { Case } from "./case.ts";
 

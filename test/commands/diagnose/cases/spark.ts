@@ -1,4 +1,4 @@
-// Spark applications that fail or do not start.
+// Diagnosis cases for Spark applications that fail or do not start.
 
 import type { Facts } from "../../../../src/commands/diagnose/facts.ts";
 import type { JsonObject } from "../../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Volumes that are missing, lost, full or wait to grow.
+// Diagnosis cases for volumes that are missing, lost, full or waiting for a resize.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
 import { ago, crashing, deployment, event, factsOf, object, pod, replicaSet, unscheduled } from "../objects.ts";

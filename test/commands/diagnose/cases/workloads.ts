@@ -1,4 +1,4 @@
-// Releases that do not arrive, and workloads in an order.
+// Diagnosis cases for stuck rollouts and for workloads that update in order.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { ago, deployment, factsOf, object, pod, replicaSet } from "../objects.ts";
 import { type Case, changed } from "./case.ts";

@@ -1,4 +1,4 @@
-// Workloads with their releases and pods, as the controllers of a real cluster leave them.
+// Builds workloads with their ReplicaSets and pods for the exam, as real controllers leave them.
 import { templateHash } from "../../../../demo/cluster/identity.ts";
 import { asObject, asObjects, asString, type JsonObject } from "../../../../demo/cluster/json.ts";
 import { ago, editedBy, ownedBy, placed, uidOf } from "./exam.ts";

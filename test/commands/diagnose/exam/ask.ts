@@ -1,4 +1,4 @@
-// Asks `countersign diagnose` about a staged case, as a person on a terminal does.
+// Runs `countersign diagnose` on a staged exam case.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// The exam: twenty faults, and twenty things that look alarming and are well.
+// Lists the cases of the diagnosis exam: twenty faults, and twenty healthy states that look alarming.
 import type { ExamCase } from "./exam.ts";
 import { jobFaults } from "./faults-jobs.ts";
 import { makeFaults } from "./faults-make.ts";

@@ -1,4 +1,4 @@
-// What a case of the exam is: objects as an API server gives them, a question, and the answer written down beforehand.
+// The type of a diagnosis exam case: API objects, a question, and the answer written down beforehand.
 import { createHash } from "node:crypto";
 import { asString, type JsonObject } from "../../../../demo/cluster/json.ts";
 

@@ -1,4 +1,4 @@
-// Faults of work that is to be done once, or every night.
+// Exam faults of Jobs and CronJobs.
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, hours } from "./exam.ts";
 import { ended, up } from "./pods.ts";

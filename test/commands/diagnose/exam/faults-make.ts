@@ -1,4 +1,4 @@
-// Faults that keep pods from being made: quotas and webhooks.
+// Exam faults that prevent pod creation: quotas and webhooks.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";

@@ -1,4 +1,4 @@
-// Faults of where pods are to run: scheduling and nodes.
+// Exam faults of scheduling and nodes.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase } from "./exam.ts";

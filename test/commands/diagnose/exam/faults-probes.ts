@@ -1,4 +1,4 @@
-// Faults of probes: what runs well is taken for dead.
+// Exam faults in which a probe fails a healthy container.
 import { deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";
 import { unready, up } from "./pods.ts";

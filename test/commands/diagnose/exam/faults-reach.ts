@@ -1,4 +1,4 @@
-// Faults between people and pods that are well: services, certificates and autoscaling.
+// Exam faults between users and healthy pods: Services, certificates and autoscaling.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { type App, deployment } from "./apps.ts";
 import { endedCertificate } from "./certificate.ts";

@@ -1,4 +1,4 @@
-// Faults of containers that start: memory, and what their configuration says.
+// Exam faults of containers that start and then fail: memory and configuration.
 import { deployment, labelOf } from "./apps.ts";
 import { days, type ExamCase, editedBy } from "./exam.ts";
 import { crashing, unready, up } from "./pods.ts";

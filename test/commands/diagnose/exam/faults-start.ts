@@ -1,4 +1,4 @@
-// Faults that keep containers from starting: images, registries, and settings that are not there.
+// Exam faults that keep containers from starting: images, registries and missing settings.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, editedBy } from "./exam.ts";

@@ -1,4 +1,4 @@
-// Faults of volumes.
+// Exam faults of volumes.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, uidOf } from "./exam.ts";

@@ -1,3 +1,4 @@
-// Each answer was judged by reading it. It is right where it names the object that the case expects, and its cause: the case then
-// has the cause's name in `as`. What is wrong is here, by the case's name, with how.
+// Lists the exam cases that `diagnose` answers wrongly, by name, with what is wrong.
+// Each answer was judged by reading it. It is right if it names the expected object and its cause; the case then has
+// the cause's name in `as`.
 export const wrong: Readonly<Record<string, string>> = {};

@@ -1,4 +1,4 @@
-// Nodes and volumes that look out of order and are not.
+// Exam cases of healthy nodes and volumes that look broken.
 import { days, type ExamCase, hours } from "./exam.ts";
 import { healthy, well } from "./oddities-pods.ts";
 import { event, node, thing } from "./things.ts";

@@ -1,4 +1,4 @@
-// What looks alarming about pods and is well: things of the past, and things on their way.
+// Exam cases of healthy pods that look alarming because of past or passing states.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { type App, type AppPod, deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";

@@ -1,4 +1,4 @@
-// Releases and their helpers that look as if they hung or failed, and are well.
+// Exam cases of healthy releases and their helpers that look stuck or failed.
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase, editedBy, hours } from "./exam.ts";
 import { healthy, healthyPods, well } from "./oddities-pods.ts";

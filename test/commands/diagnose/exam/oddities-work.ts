@@ -1,4 +1,4 @@
-// Workloads and jobs that look as if they had stopped, and are as somebody wants them.
+// Exam cases of workloads and Jobs that look stopped but are as intended.
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase, hours } from "./exam.ts";
 import { healthy, healthyPods, well } from "./oddities-pods.ts";

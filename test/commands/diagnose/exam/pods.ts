@@ -1,4 +1,4 @@
-// States of pods as a kubelet and a scheduler report them.
+// Builds pod states for the exam, as the kubelet and the scheduler report them.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { ago } from "./exam.ts";
 

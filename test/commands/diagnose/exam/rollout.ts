@@ -1,4 +1,4 @@
-// The status of a Deployment, from its pods and how its rollout went.
+// Computes the status of an exam Deployment from its pods and its rollout state.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import type { App } from "./apps.ts";
 import { ago } from "./exam.ts";

@@ -1,4 +1,5 @@
-// `node test/commands/diagnose/exam/run.ts [WORD]`: puts every case, or those with the word in their name, and prints the answers.
+// `node test/commands/diagnose/exam/run.ts [WORD]`: runs all exam cases, or those named with WORD, and prints the
+// answers.
 import { ask } from "./ask.ts";
 import { faults, oddities } from "./cases.ts";
 import type { ExamCase } from "./exam.ts";

@@ -1,4 +1,4 @@
-// StatefulSets, DaemonSets, Jobs and CronJobs with their pods.
+// Builds StatefulSets, DaemonSets, Jobs and CronJobs with their pods for the exam.
 import { asObject, type JsonObject } from "../../../../demo/cluster/json.ts";
 import { type App, labelOf, podOf, templateOf } from "./apps.ts";
 import { ago, ownedBy, placed, uidOf } from "./exam.ts";

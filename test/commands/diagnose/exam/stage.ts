@@ -1,4 +1,4 @@
-// Puts a case into a sample cluster whose controllers stand still, so that every object stays as the case gives it.
+// Loads an exam case into a sample cluster with stopped controllers, so that its objects stay unchanged.
 import { type SampleCluster, startSampleCluster } from "../../../../demo/cluster/cluster.ts";
 import { asObject, asObjects, asString, type Json, type JsonObject } from "../../../../demo/cluster/json.ts";
 import { apiTime, type KubeObject, microTime } from "../../../../demo/cluster/object.ts";

@@ -1,4 +1,4 @@
-// Events, services with their endpoints, and other small objects.
+// Builds events, Services with their endpoints, and other small objects for the exam.
 import { asObject, asObjects, asString, type JsonObject } from "../../../../demo/cluster/json.ts";
 import { labelOf } from "./apps.ts";
 import { ago, editedBy, microAgo, placed, placeOf, uidOf } from "./exam.ts";

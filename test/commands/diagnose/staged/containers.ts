@@ -1,4 +1,4 @@
-// Containers that do not start or do not stay, as kwok plays the kubelet.
+// Staged faults of containers that do not start or keep crashing, with kwok as the kubelet.
 import type { Fault } from "./fault.ts";
 import { configMap, deployment, type Fate, type Pods, requesting } from "./manifests.ts";
 

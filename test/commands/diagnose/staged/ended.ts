@@ -1,4 +1,4 @@
-// Pods, Jobs and namespaces that end, or can't.
+// Staged faults of pods, Jobs and namespaces that end or cannot end.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { fateKey } from "../../../cluster/fate-stages.ts";
 import type { Fault } from "./fault.ts";

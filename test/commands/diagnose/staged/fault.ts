@@ -1,4 +1,4 @@
-// A fault for the real test bed. It is put up twice: as it is, and as a near miss that must give nothing.
+// The type of a fault on the real test cluster. Each is staged twice: as is, and as a near miss with no finding.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 
 export interface Twin {

@@ -1,4 +1,4 @@
-// Every cause is staged on the real test bed, or listed here with the reason why not.
+// Lists the faults staged on the real test cluster, and the reason for each cause that is not staged.
 import { sparkCauses } from "../../../../src/commands/diagnose/causes/spark.ts";
 import { containerFaults } from "./containers.ts";
 import { endedFaults } from "./ended.ts";

@@ -1,4 +1,4 @@
-// Ingresses and their certificates.
+// Staged faults of Ingresses and their certificates.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { issue, newAuthority } from "../../../cluster/certificates.ts";
 import type { Fault } from "./fault.ts";

@@ -1,4 +1,4 @@
-// The objects that faults are made of. Unless it is named otherwise, each is called `app`.
+// Builds the objects of staged faults. The default name is `app`.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { fateKey } from "../../../cluster/fate-stages.ts";
 import type { podFates } from "../../../cluster/fates.ts";

@@ -1,4 +1,4 @@
-// Nodes in trouble. Each fault has nodes of its own.
+// Staged faults of nodes. Each fault has its own nodes.
 import { fateKey } from "../../../cluster/fate-stages.ts";
 import type { nodeFates } from "../../../cluster/fates.ts";
 import { until } from "../../../cluster/until.ts";

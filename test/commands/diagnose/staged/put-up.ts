@@ -1,4 +1,4 @@
-// Puts up all faults and their near misses on one control plane, each in a namespace of its own.
+// Stages all faults and their near misses on one control plane, each in its own namespace.
 
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { textAt } from "../../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Pods that the real API server refuses.
+// Staged faults of pods that the real API server refuses.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { until } from "../../../cluster/until.ts";
 import type { Fault } from "./fault.ts";

@@ -1,4 +1,4 @@
-// Pods for which the real scheduler finds no node.
+// Staged faults of pods for which the real scheduler finds no node.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Fault, Twin } from "./fault.ts";
 import {

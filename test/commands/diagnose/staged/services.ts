@@ -1,4 +1,4 @@
-// Services that lead nowhere, and pods that find nobody by name.
+// Staged faults of Services without endpoints, and of pods that cannot resolve names.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Fault, Twin } from "./fault.ts";
 import { deployment, kindOf, type Pods, pod, service, statefulSet } from "./manifests.ts";

@@ -1,4 +1,4 @@
-// Claims and volumes, as the real controllers bind and attach them.
+// Staged faults of claims and volumes, which the real controllers bind and attach.
 
 import { createHash } from "node:crypto";
 import type { JsonObject } from "../../../../src/core/json/json.ts";

@@ -1,4 +1,4 @@
-// Rollouts, autoscalers and budgets, as the real controllers judge them.
+// Staged faults of rollouts, autoscalers and disruption budgets under the real controllers.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Fault } from "./fault.ts";
 import { budget, deployment, kindOf, node, requesting, secret, statefulSet, whenReady } from "./manifests.ts";

@@ -1,4 +1,4 @@
-// The reaper on the sample cluster: what is over goes, what lives stays, and one failure keeps nothing else alive.
+// Tests that the reaper deletes expired grants, keeps active ones, and continues after a failure.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";

@@ -1,4 +1,4 @@
-// The reaper on a real API server: with the bot dead the whole time, access ends within a minute of its time.
+// Tests on a real API server that the reaper ends access within a minute of its expiry while the bot is down.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

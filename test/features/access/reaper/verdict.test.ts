@@ -1,4 +1,4 @@
-// When an object of a grant is over: by its creation, its length and the cluster's clock, and never later than anything may live.
+// Tests when a grant's object expires, by its creation time, duration, the cluster's clock and the maximum age.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// The conformance suite speaks HTTP only and sends no token. One bridge adds the token, the other leads to `countersign mcp`.
+// HTTP bridges for the MCP conformance suite, which sends no token: one adds it, one leads to `countersign mcp`.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { request as forward } from "node:http";

@@ -1,4 +1,4 @@
-// The conformance suite and the inspector, installed into the test-bed cache: 150 MB that nobody else needs.
+// Installs the MCP conformance suite and inspector (150 MB that nothing else needs) into the test cache.
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";

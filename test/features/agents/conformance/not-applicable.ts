@@ -1,4 +1,4 @@
-// What the conformance suite asks of its own example server, and a product can't answer. Any other failure fails the test.
+// Lists the MCP conformance checks that only the suite's example server can pass. Other failures fail the test.
 
 /** Why → scenarios, or single checks as `SCENARIO:CHECK`. */
 type Reasons = Readonly<Record<string, readonly string[]>>;

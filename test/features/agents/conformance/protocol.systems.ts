@@ -1,4 +1,4 @@
-// The protocol's own conformance suite and inspector against a whole bot, over HTTP and over stdio.
+// Runs the MCP conformance suite and inspector against a whole bot, over HTTP and stdio.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// What a model reads: marked data, in pages.
+// Tests that MCP responses mark untrusted data and are paginated.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { at, type Json, listAt, textAt } from "../../../../src/core/json/json.ts";

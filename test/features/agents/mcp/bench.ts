@@ -1,4 +1,4 @@
-// `/mcp` on a listener of its own, before a desk that answers what a test tells it to.
+// Serves `/mcp` on its own listener, backed by an agent service that a test scripts.
 import { randomBytes } from "node:crypto";
 import { serveWeb } from "../../../../src/app/server/serve.ts";
 import { verbs } from "../../../../src/commands/index.ts";

@@ -1,4 +1,4 @@
-// Who gets as far as the protocol, and how long a request may stay.
+// Tests which requests reach the MCP protocol handler, and how long a request may last.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";

@@ -1,4 +1,4 @@
-// A bot without agents pays neither time nor memory for the SDK.
+// Tests that a bot without agents does not load the MCP SDK.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

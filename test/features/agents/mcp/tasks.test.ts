@@ -1,4 +1,4 @@
-// A plan as a task.
+// Tests how a plan is exposed as an MCP task.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { at, textAt } from "../../../../src/core/json/json.ts";

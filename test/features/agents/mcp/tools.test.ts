@@ -1,4 +1,4 @@
-// The list of tools, and the way from their arguments to the desk.
+// Tests the list of MCP tools, and how their arguments reach the agent service.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Tool } from "@modelcontextprotocol/client";

@@ -1,4 +1,4 @@
-// Entra ID and one data factory, as the REST API 2018-06-01 documents them: no idempotency key, and a list of runs that lags.
+// A fake Entra ID and Data Factory after REST API 2018-06-01: no idempotency key, and a run list that lags.
 import { at, type JsonObject, mapAt, textAt } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 import { added, bearerOf, bodyOf, guidOf, isActive, issued, ok, pageOf, type Run, secret } from "./stand-in.ts";

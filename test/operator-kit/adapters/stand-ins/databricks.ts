@@ -1,4 +1,4 @@
-// A Databricks workspace with one job, as the Jobs API 2.2 documents it.
+// A fake Databricks workspace with one job, as the Jobs API 2.2 documents it.
 import { type JsonObject, textAt } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 import { added, bearerOf, bodyOf, isActive, issued, ok, pageOf, type Run, secret } from "./stand-in.ts";

@@ -1,4 +1,4 @@
-// A Hightouch workspace with one sync, as its API documents it: each trigger queues a run, and none can be cancelled.
+// A fake Hightouch workspace with one sync, as documented: each trigger queues a run, and none can be cancelled.
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 import { added, bearerOf, bodyOf, isActive, ok, type Run, secret } from "./stand-in.ts";
 

@@ -1,4 +1,4 @@
-// A Snowflake account, as the SQL API documents it. `retry=true` holds back only what is documented: a statement that succeeded.
+// A fake Snowflake account after the SQL API docs. `retry=true` deduplicates only a statement that succeeded.
 import { createHash, generateKeyPairSync, verify } from "node:crypto";
 import { type JsonObject, textAt } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";

@@ -1,4 +1,4 @@
-// What the stand-ins of the four platforms share: runs that a test moves on, and tokens that expire.
+// Shared parts of the four fake platforms: runs that a test advances, and tokens that expire.
 import { isJsonObject, type JsonObject } from "../../../../src/core/json/json.ts";
 import type { ApiAnswer, ApiCall } from "../../../support/tls-api.ts";
 

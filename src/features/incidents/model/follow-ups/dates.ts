@@ -1,4 +1,4 @@
-// When a follow-up is due, and when its owner is reminded. Days are counted in the time zone of incidents.
+// Computes a follow-up's due date and reminders, in the time zone configured for incidents.
 
 import type { FollowUp } from "../../../../core/records/follow-up.ts";
 import type { IncidentsConfig } from "../../../../core/records/incident.ts";
@@ -11,7 +11,7 @@ const weekdays = ["sunday", "monday", "tuesday", "wednesday", "thursday", "frida
 
 export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => momentText(ms, timeZone).slice(0, 10);
 
-/** A day is its midnight in UTC, so that days can be added across a change of clocks. */
+/** Represents a day as its midnight in UTC, so that days can be added across a daylight saving change. */
 const dayOf = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
 
 /** The last minute of the day that was typed. `3d` and `2w` count from `from`. */
@@ -34,7 +34,7 @@ function dayNamed(word: string, today: number, from: number): number {
   if (word === "tomorrow") return today + dayMs;
   const weekday = weekdays.findIndex((name) => word.length >= 3 && name.startsWith(word));
   if (weekday >= 0) return today + ((weekday - new Date(today).getUTCDay() + 7) % 7 || 7) * dayMs;
-  // Date.parse takes 30 February.
+  // Compare the round trip, because Date.parse accepts 30 February.
   return new Date(word).toJSON()?.slice(0, 10) === word ? Date.parse(word) : Number.NaN;
 }
 

@@ -1,4 +1,4 @@
-// What each act of a person makes of a follow-up. The state of its incident does not matter.
+// Applies a person's action to a follow-up, whatever the state of its incident.
 
 import type { PersonRef } from "../../../../core/person.ts";
 import type { FollowUp } from "../../../../core/records/follow-up.ts";
@@ -19,7 +19,7 @@ export interface FollowUpStep {
 }
 
 const mostPerIncident = 100;
-/** A call whose answer was lost may still create its ticket for so long. */
+/** How long a call whose answer was lost may still create its ticket. */
 export const settleMs = 15 * 60_000;
 
 export function addedFollowUp(

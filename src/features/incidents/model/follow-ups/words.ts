@@ -1,4 +1,4 @@
-// A follow-up in Slack and in a tracker.
+// Formats a follow-up for Slack and as a ticket for a tracker.
 
 import { bold, type Message, message, type Part, type Text } from "../../../../core/messages/message.ts";
 import { buttonRow } from "../../../../core/messages/notice.ts";
@@ -14,7 +14,7 @@ export const followUpId = ({ incident, followUp }: PlacedFollowUp): string => `$
 
 const drillMark = ({ isDrill }: Incident): string => (isDrill ? "Drill: " : "");
 
-/** Only for people who may know of its incident. */
+/** Show this only to people who may see its incident. */
 export function followUpLine(placed: PlacedFollowUp, { now, config }: Omit<Occasion, "by">): Text {
   const { text, owner, dueAt, doneAt, ticket, filing } = placed.followUp;
   const state = doneAt === null ? `${dueAt < now ? "overdue since" : "due"} ${dueText(dueAt, config)}` : "done";
@@ -28,7 +28,7 @@ export function followUpLine(placed: PlacedFollowUp, { now, config }: Omit<Occas
   ];
 }
 
-/** A direct message outlasts the membership of a private incident, so it has only the id. */
+/** Shows only the id for a private incident, because a direct message outlasts membership of the incident. */
 export function ownerMessage(heading: string, all: readonly PlacedFollowUp[], occasion: Omit<Occasion, "by">): Message {
   const parts = all.slice(0, 10).flatMap((placed): Part[] => {
     const id = followUpId(placed);

@@ -1,4 +1,4 @@
-// Drafts the report of an incident from its record. The same facts give the same text.
+// Drafts an incident's report from its timeline, requests and plots. The same facts give the same text.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
 import { entryText, zonedText } from "../words.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts, sourcesOf } from "./facts.ts";
@@ -64,7 +64,7 @@ function followUpLines(facts: ReportFacts): readonly ReportLine[] {
   );
 }
 
-/** What a long timeline loses first. */
+/** Ranks entries by noise. A long timeline drops the noisiest first. */
 const noiseOf = ({ kind }: TimelineEntry): number => ["note", "request", "setting", "alert", "query"].indexOf(kind);
 
 function timelineLines(facts: ReportFacts): readonly ReportLine[] {

@@ -1,4 +1,4 @@
-// What a report is drafted from, and how its lines find their sources there.
+// The facts that an incident report is drafted from, and helpers that cite the source of each line.
 import type { Incident, TimelineEntry, TimelineKind } from "../../../../core/records/incident.ts";
 import type { Plot } from "../../../../core/records/incident-report.ts";
 import type { ReportLine, Source, Sources } from "./markdown.ts";
@@ -7,14 +7,14 @@ export interface Deed {
   readonly request: string;
   readonly url: string | null;
   readonly at: number;
-  /** Sentences: what, how it ended, who requested it and who approved it. */
+  /** Sentences that say what was requested, how it ended, who requested it and who approved it. */
   readonly says: string;
 }
 
 export interface ReportFacts {
   readonly incident: Incident;
   readonly merged: readonly Incident[];
-  /** Of all of them, oldest first. Every incident has at least its declaration. */
+  /** The entries of the incident and of those merged into it, oldest first. Each has at least its declaration. */
   readonly entries: readonly TimelineEntry[];
   readonly deeds: readonly Deed[];
   readonly plots: readonly Plot[];
@@ -22,7 +22,7 @@ export interface ReportFacts {
   readonly linkTo: (message: NonNullable<TimelineEntry["message"]>) => string | null;
 }
 
-/** Without an entry: the records of the whole timeline. */
+/** Returns the sources of an entry. Without one, it cites the audit records of the whole timeline. */
 export function sourcesOf({ entries, linkTo }: ReportFacts, entry?: TimelineEntry): Sources {
   if (entry === undefined) {
     const records = entries.map(({ seq }) => seq);
@@ -45,7 +45,7 @@ export function diagnosisOf(facts: ReportFacts, incident: Incident): TimelineEnt
   return entriesOf(facts, "evidence", incident).findLast(({ text }) => text.startsWith("Diagnosis:"));
 }
 
-/** No line where there is no text. */
+/** Returns a function that makes one cited line, or none if the text is empty. */
 export function lineMaker(facts: ReportFacts) {
   return (label: string, text: string | null | undefined, entry?: TimelineEntry): readonly ReportLine[] =>
     text ? [{ label, text, sources: sourcesOf(facts, entry) }] : [];

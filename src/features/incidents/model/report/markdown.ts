@@ -1,4 +1,4 @@
-// A report as Markdown. A line can't be written without a source, and all its text is escaped here.
+// Writes an incident report as Markdown. Every line needs a source, and all text is escaped here.
 import { oneLine } from "../../../../core/text/one-line.ts";
 
 export type Source =
@@ -10,7 +10,7 @@ export type Source =
 export type Sources = readonly [Source, ...Source[]];
 
 export interface ReportLine {
-  /** The bot's own words. It comes first, so that nobody's text begins a line, where it could start a block. */
+  /** The bot's own text. It comes first, so that no user text begins a line, where it could start a block. */
   readonly label: string;
   readonly text: string;
   readonly sources: Sources;
@@ -53,5 +53,5 @@ export function markdownOf(title: string, sections: readonly Section[]): string 
   return `# ${escaped(title)}\n\n${blocks.join("\n\n")}\n`;
 }
 
-/** An edited text as it is stored, whichever editor saved it. */
+/** Normalises the line endings and outer whitespace of an edited report, whichever editor saved it. */
 export const tidied = (text: string): string => `${text.replaceAll(/\r\n?/g, "\n").trim()}\n`;

@@ -1,4 +1,4 @@
-// A version of a report as a message with its files.
+// Renders one version of an incident report as a message with its files.
 
 import type { Message } from "../../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../../core/messages/message.ts";

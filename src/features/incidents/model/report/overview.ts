@@ -1,4 +1,4 @@
-// The first sections of a report: the summary, and the impact with its durations.
+// Drafts the first sections of an incident report: the summary, and the impact with its durations.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
 import { incidentRoles, serviceText } from "../../../../core/records/incident.ts";
 import { lengthText, zonedText } from "../words.ts";
@@ -66,7 +66,7 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
   ];
 }
 
-/** An entry is stamped a moment after the step that it tells of. */
+/** An entry is stamped a moment after the step that it records. */
 function nearest(entries: readonly TimelineEntry[], at: number): TimelineEntry | undefined {
   return entries.find((entry) => entry.at >= at && entry.at < at + 60_000);
 }

@@ -1,11 +1,11 @@
-// The plots of a report: their names, what they show in words, and the one over the whole incident.
+// Names and describes the plots of an incident report, and fits a plot to the span of the incident.
 
 import type { Picture } from "../../../../core/messages/picture.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
 import { zonedText } from "../words.ts";
 
-/** Before and after the incident, to show what is normal. */
+/** The time shown before and after the incident, to show what is normal. */
 export const marginMs = 15 * 60_000;
 
 export const plotName = (id: string, index: number): string => `${id}-plot-${index + 1}.png`;
@@ -18,7 +18,10 @@ export function plotText({ title, series, unit, fromMs, untilMs }: Picture, zone
   return `${title}, from ${zonedText(fromMs, zone)} to ${zonedText(untilMs, zone)}. ${highest}`;
 }
 
-/** Metrics are read until now, which may be long after the end. */
+/**
+ * Cuts the plot shortly after the incident's end and marks its milestones. Metrics are read until now, which may be
+ * much later.
+ */
 export function overIncident(picture: Picture, { declaredAt, mitigatedAt, endedAt }: Incident, zone: string): Picture {
   const untilMs = Math.min(picture.untilMs, (endedAt ?? picture.untilMs) + marginMs);
   const moments = Object.entries({ declared: declaredAt, mitigated: mitigatedAt, resolved: endedAt }).flatMap(

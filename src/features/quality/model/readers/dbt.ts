@@ -1,4 +1,5 @@
-// dbt's run_results.json and sources.json. Source: schemas.getdbt.com.
+// Parses dbt's run_results.json and sources.json into check results.
+// Source: schemas.getdbt.com.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../core/json/json.ts";
 import { age } from "../../../../kubernetes/age.ts";
 import { type Checked, momentAt, type Report, rowsIn } from "./report.ts";
@@ -13,7 +14,7 @@ export function dbt(document: JsonObject): readonly Report[] {
   return [{ format, checks, at: momentAt(document, "metadata", "generated_at"), trouble }];
 }
 
-/** Of models, seeds and hooks; and of tests that `dbt compile` only compiled. These checked nothing. */
+/** Statuses of models, seeds and hooks, and of tests that `dbt compile` only compiled. These checked nothing. */
 const built = ["success", "no-op", "reused"];
 
 const details: ReadonlyMap<string, string> = new Map([

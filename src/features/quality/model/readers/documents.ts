@@ -1,4 +1,4 @@
-// The JSON objects among the lines of a log, as Python writes them. Linear in the log's length.
+// Extracts JSON objects, as Python writes them, from a log. It takes time linear in the log's length.
 
 import { timeSlices } from "../../../../core/async/turns.ts";
 import { isJsonObject, type JsonObject } from "../../../../core/json/json.ts";
@@ -8,9 +8,9 @@ import { withoutColours } from "../../../../core/text/without-colours.ts";
 
 export interface Documents {
   readonly whole: readonly JsonObject[];
-  /** All other text, with whatever only began like an object. */
+  /** All other text, including anything that only began like an object. */
   readonly rest: string;
-  /** Why one of those was not read, where that was a limit: completes "An object …". */
+  /** The limit that kept an object from being read, or null. Completes "An object …". */
   readonly overLimit: string | null;
 }
 
@@ -35,10 +35,10 @@ export async function documentsIn(log: string): Promise<Documents> {
   return { whole, rest: [...rest, text.slice(from)].join("\n"), overLimit };
 }
 
-/** Python writes these for floats, and JSON has no words for them. */
+/** Python writes these for floats, but they are not valid JSON. */
 const notNumbers = ["NaN", "Infinity", "-Infinity"];
 
-/** Up to the bracket that closes it, or to the first thing that is no JSON. */
+/** Scans to the object's closing bracket, or to the first token that is not JSON. */
 async function objectAt(
   text: string,
   start: number,
@@ -59,7 +59,7 @@ async function objectAt(
   return { end: at, json: json + text.slice(copiedTo, at) };
 }
 
-/** A pattern for this would overflow the stack on a long string. */
+/** Scans by hand, because a regular expression would overflow the stack on a long string. */
 function stringAt(text: string, start: number): string | undefined {
   for (let at = start + 1; at < text.length && text[at] !== "\n"; at += text[at] === "\\" ? 2 : 1)
     if (text[at] === '"') return text.slice(start, at + 1);

@@ -1,4 +1,5 @@
-// Great Expectations: a validation's `to_json_dict()`, and the `describe_dict()` of a validation or a checkpoint.
+// Parses Great Expectations results into check results.
+// It reads a validation's `to_json_dict()`, and the `describe_dict()` of a validation or a checkpoint.
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../../core/json/json.ts";
 import { type Checked, momentAt, type Report, rowsIn } from "./report.ts";
 
@@ -48,7 +49,7 @@ function checkOf(result: Json): Checked {
   return { name, outcome: isWarning ? "warned" : "failed", detail: rowsIn(at(result, "result", "unexpected_count")) };
 }
 
-/** Said of the expectation, or of each of its metrics. */
+/** The exception may be recorded for the expectation, or for each of its metrics. */
 function hasRaised(result: Json): boolean {
   const info = mapAt(result, "exception_info");
   return [info, ...Object.values(info)].some((one) => at(one, "raised_exception") === true);

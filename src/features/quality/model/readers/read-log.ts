@@ -1,4 +1,4 @@
-// From a Job's log to its result. Whatever is not a whole result of this very run is trouble.
+// Parses a validation Job's log into a result. Anything but a complete result of this run counts as a problem.
 
 import { mapInSlices } from "../../../../core/async/turns.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
@@ -16,7 +16,9 @@ export const slackMs = 5 * 60_000;
 const mostFindings = 5;
 const longestName = 100;
 
-/** Keys from the beginning, the middle and the end of results. Outside a whole object they are what a cut has left. */
+/**
+ * Keys from the start, middle and end of results. Found outside a complete object, they show that a result was cut off.
+ */
 const ofResult =
   /"(?:success|expectation_config|evaluated_\w+|validation_results|result_url|metadata|dbt_schema_version|elapsed_time)"\s*:/;
 const notJson = /'(?:success|dbt_schema_version)': |\\"(?:evaluated_expectations|dbt_schema_version)\\"/;

@@ -1,7 +1,7 @@
-// What a reader makes of one tool's result.
+// The common types and helpers for parsed results of data quality tools.
 import { type Json, textAt } from "../../../../core/json/json.ts";
 
-/** The values of a dataset's label, and what each is called. */
+/** The values of a dataset's quality label, each with its display name. */
 export const formats = {
   "great-expectations": "result of Great Expectations",
   dbt: "run_results.json of dbt",
@@ -23,7 +23,7 @@ export interface Report {
   readonly checks: readonly Checked[];
   /** When the tool made it, in ms; null where it does not say. */
   readonly at: number | null;
-  /** Why its checks are not the whole truth, as a sentence. */
+  /** A sentence on why the checks are incomplete or unreliable, or null. */
   readonly trouble: string | null;
 }
 
@@ -32,7 +32,7 @@ export function rowsIn(count: Json | undefined): string {
   return count === 1 ? "1 row" : `${count} rows`;
 }
 
-/** Only with its zone: the bot's own is not the Job's. */
+/** Accepts only a time with a zone, because the bot's zone may differ from the Job's. */
 export function momentAt(value: Json, ...path: readonly string[]): number | null {
   const text = textAt(value, ...path);
   return /(?:Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) || null : null;
